@@ -1,7 +1,5 @@
 package dev.portolan.api;
 
-import dev.portolan.api.listener.HttpsListener;
-
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;
@@ -10,6 +8,7 @@ import dev.portolan.api.kube.discovery.ApiDiscoveryHandler;
 import dev.portolan.api.kube.http.ApiHttpHandler;
 import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.watch.WatchHandler;
+import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.OpenApiDocuments;
 import dev.portolan.api.security.AuthenticationResult;
@@ -33,20 +32,17 @@ import java.util.random.RandomGenerator;
 
 /**
  * A Kubernetes API server backed by a resource store, for kubectl, Helm and informers.
- * 
- * <p>The server speaks HTTP/2 and HTTP/1.1 over TLS. Clients authenticate with a bearer token or a client certificate, and are authorized by the RBAC objects in the store.
+ *
+ * <p>The server speaks HTTP/2 and HTTP/1.1 over TLS. Clients authenticate with a bearer token or a
+ * client certificate, and are authorized by the RBAC objects in the store.
  */
 public final class ApiServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
 
-    /**
- * Exceeds the longest watch, so only abandoned connections time out.
- */
+    /** Exceeds the longest watch, so only abandoned connections time out. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(70);
 
-    /**
- * The HTTP/2 stream limit per connection. Each informer occupies a stream for its watch.
- */
+    /** The HTTP/2 stream limit per connection. Each informer occupies a stream for its watch. */
     private static final int MAX_CONCURRENT_STREAMS = 1000;
 
     private static final int MAX_URL_BYTES = 16 * 1024;
@@ -59,12 +55,13 @@ public final class ApiServer implements AutoCloseable {
     }
 
     /**
- * Starts a server and blocks until it is listening. Do not call this on an event loop.
- * @param kinds the kinds to serve
- * @param clock the source of creation timestamps and ages
- * @param random the source of UIDs and generated names; called from many threads
- * @throws ApiStartupException if the port cannot be opened
- */
+     * Starts a server and blocks until it is listening. Do not call this on an event loop.
+     *
+     * @param kinds the kinds to serve
+     * @param clock the source of creation timestamps and ages
+     * @param random the source of UIDs and generated names; called from many threads
+     * @throws ApiStartupException if the port cannot be opened
+     */
     public static ApiServer start(
             Vertx vertx,
             ApiServerOptions options,
@@ -124,8 +121,9 @@ public final class ApiServer implements AutoCloseable {
     }
 
     /**
- * Audits a request and passes it to a mounted protocol. The request keeps counting as open, which disables the idle check: a mounted protocol closes its own connections.
- */
+     * Audits a request and passes it to a mounted protocol. The request keeps counting as open,
+     * which disables the idle check: a mounted protocol closes its own connections.
+     */
     private static void dispatchToMount(
             HttpServerRequest request, ProtocolMount mount, AuditLog auditLog) {
         List<X509Certificate> chain = HttpsListener.peerCertificates(request.connection());
@@ -137,7 +135,8 @@ public final class ApiServer implements AutoCloseable {
                                 List.of());
         ClientConnection connection = ClientConnection.of(request);
         if (connection.beginRequest(client)) {
-            RequestAudit audit = auditLog.begin(request, new AuthenticationResult.Authenticated(client));
+            RequestAudit audit =
+                    auditLog.begin(request, new AuthenticationResult.Authenticated(client));
             HttpServerResponse response = request.response();
             Runnable completeAudit =
                     () ->
@@ -152,23 +151,17 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the bound port.
- */
+    /** Returns the bound port. */
     public int port() {
         return listener.port();
     }
 
-    /**
- * Returns {@code https://HOST:PORT}, for use in a kubeconfig.
- */
+    /** Returns {@code https://HOST:PORT}, for use in a kubeconfig. */
     public String url() {
         return listener.url();
     }
 
-    /**
- * Stops accepting requests, ends all watches, and blocks until the port is released.
- */
+    /** Stops accepting requests, ends all watches, and blocks until the port is released. */
     @Override
     public void close() {
         listener.close();
@@ -179,7 +172,8 @@ public final class ApiServer implements AutoCloseable {
         return options.setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false)
                 .setIdleTimeout((int) IDLE_TIMEOUT.toSeconds())
-                .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(MAX_CONCURRENT_STREAMS))
+                .setInitialSettings(
+                        new Http2Settings().setMaxConcurrentStreams(MAX_CONCURRENT_STREAMS))
                 .setMaxInitialLineLength(MAX_URL_BYTES)
                 .setMaxHeaderSize(MAX_HEADER_BYTES);
     }

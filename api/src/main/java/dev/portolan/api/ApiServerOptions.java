@@ -1,9 +1,8 @@
 package dev.portolan.api;
 
-import dev.portolan.api.listener.ServingEndpoint;
-
 import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.kube.protocol.NonResourceRoute;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 
@@ -11,11 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The configuration of an {@link ApiServer}. Create one with {@link #of} and adjust it with the {@code with} methods.
+ * The configuration of an {@link ApiServer}. Create one with {@link #of} and adjust it with the
+ * {@code with} methods.
+ *
  * @param name the name of the served cluster, used in logs and thread names
  * @param endpoint the listen address and security settings
  * @param kubernetesVersion the version reported to clients, such as {@code v1.32.5}
- * @param collectsGarbage true if a garbage collector deletes dependents and clears the finalizers {@code foregroundDeletion} and {@code orphan}; if false, deletions do not wait for dependents
+ * @param collectsGarbage true if a garbage collector deletes dependents and clears the finalizers
+ *     {@code foregroundDeletion} and {@code orphan}; if false, deletions do not wait for dependents
  * @param admissions the admission checks that run on every written object, in order
  * @param routes additional paths that are not part of the Kubernetes API
  */
@@ -33,19 +35,16 @@ public record ApiServerOptions(
         routes = List.copyOf(routes);
     }
 
-    /**
- * Returns options with no bearer tokens, admission checks or additional routes.
- */
+    /** Returns options with no bearer tokens, admission checks or additional routes. */
     public static ApiServerOptions of(
             String name, String host, int port, CertificateAuthority authority) {
         return of(name, ServingEndpoint.of(host, port, authority));
     }
 
-    /**
- * Returns options with no admission checks or additional routes.
- */
+    /** Returns options with no admission checks or additional routes. */
     public static ApiServerOptions of(String name, ServingEndpoint endpoint) {
-        return new ApiServerOptions(name, endpoint, KUBERNETES_VERSION, false, List.of(), List.of());
+        return new ApiServerOptions(
+                name, endpoint, KUBERNETES_VERSION, false, List.of(), List.of());
     }
 
     public ApiServerOptions withServerNames(List<String> names) {
@@ -57,7 +56,8 @@ public record ApiServerOptions(
     }
 
     private ApiServerOptions withEndpoint(ServingEndpoint newEndpoint) {
-        return new ApiServerOptions(name, newEndpoint, kubernetesVersion, collectsGarbage, admissions, routes);
+        return new ApiServerOptions(
+                name, newEndpoint, kubernetesVersion, collectsGarbage, admissions, routes);
     }
 
     public ApiServerOptions withGarbageCollection() {
@@ -65,15 +65,15 @@ public record ApiServerOptions(
     }
 
     public ApiServerOptions withAdmissions(List<AdmissionCheck> checks) {
-        return new ApiServerOptions(name, endpoint, kubernetesVersion, collectsGarbage, checks, routes);
+        return new ApiServerOptions(
+                name, endpoint, kubernetesVersion, collectsGarbage, checks, routes);
     }
 
-    /**
- * Returns a copy that also routes paths starting with {@code prefix} to the handler.
- */
+    /** Returns a copy that also routes paths starting with {@code prefix} to the handler. */
     public ApiServerOptions withRoute(String prefix, NonResourceRoute.Handler handler) {
         List<NonResourceRoute> newRoutes = new ArrayList<>(routes);
         newRoutes.add(new NonResourceRoute(prefix, handler));
-        return new ApiServerOptions(name, endpoint, kubernetesVersion, collectsGarbage, admissions, newRoutes);
+        return new ApiServerOptions(
+                name, endpoint, kubernetesVersion, collectsGarbage, admissions, newRoutes);
     }
 }

@@ -25,7 +25,8 @@ public final class InProcessApi {
     public static KubernetesApi over(ResourceStore store, Instant now, boolean collectsGarbage) {
         InstantSource clock = InstantSource.fixed(now);
         KindRegistry kinds = KindRegistry.federation();
-        new SystemObjectInitializer(store, clock, new Random(7)).ensureNamespaces(List.of("default"));
+        new SystemObjectInitializer(store, clock, new Random(7))
+                .ensureNamespaces(List.of("default"));
         return new KubernetesApi(
                 kinds,
                 store,

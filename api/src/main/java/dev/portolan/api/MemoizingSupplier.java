@@ -4,9 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Supplier;
 
-/**
- * A supplier that computes its value on first use and caches it. Thread-safe.
- */
+/** A supplier that computes its value on first use and caches it. Thread-safe. */
 final class MemoizingSupplier<T> implements Supplier<T> {
     private final Supplier<T> delegate;
     private volatile @Nullable T value;

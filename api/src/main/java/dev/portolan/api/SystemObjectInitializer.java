@@ -25,20 +25,24 @@ import java.util.random.RandomGenerator;
 
 /**
  * Creates the namespaces and default RBAC objects that a cluster starts with.
- * 
- * <p>All control nodes may run this concurrently. Every method throws {@link StoreException} if the store is not accepting writes.
+ *
+ * <p>All control nodes may run this concurrently. Every method throws {@link StoreException} if the
+ * store is not accepting writes.
  */
 public final class SystemObjectInitializer {
     /**
- * Setting this annotation to {@code false} protects manual changes to a default role from being overwritten.
- */
-    private static final String AUTO_UPDATE_ANNOTATION = "rbac.authorization.kubernetes.io/autoupdate";
+     * Setting this annotation to {@code false} protects manual changes to a default role from being
+     * overwritten.
+     */
+    private static final String AUTO_UPDATE_ANNOTATION =
+            "rbac.authorization.kubernetes.io/autoupdate";
 
     private final ResourceStore store;
     private final InstantSource clock;
     private final RandomGenerator random;
 
-    public SystemObjectInitializer(ResourceStore store, InstantSource clock, RandomGenerator random) {
+    public SystemObjectInitializer(
+            ResourceStore store, InstantSource clock, RandomGenerator random) {
         this.store = store;
         this.clock = clock;
         this.random = random;
@@ -58,8 +62,8 @@ public final class SystemObjectInitializer {
     }
 
     /**
- * Creates the default roles, and updates existing ones whose rules differ from this release's.
- */
+     * Creates the default roles, and updates existing ones whose rules differ from this release's.
+     */
     public void ensureRoles(KindRegistry kinds) {
         for (Map.Entry<ResourceKey, ObjectNode> entry : DefaultRoles.of(kinds).entrySet()) {
             ResourceKey key = entry.getKey();
@@ -68,7 +72,9 @@ public final class SystemObjectInitializer {
                             entry.getValue().path("apiVersion").asText(),
                             entry.getValue().path("kind").asText(),
                             key.name());
-            object.withObject("/metadata").putObject("annotations").put(AUTO_UPDATE_ANNOTATION, "true");
+            object.withObject("/metadata")
+                    .putObject("annotations")
+                    .put(AUTO_UPDATE_ANNOTATION, "true");
             object.setAll(entry.getValue());
             if (!createIfAbsent(key, object)) {
                 store.get(key, ReadConsistency.LINEARIZABLE)
@@ -81,9 +87,14 @@ public final class SystemObjectInitializer {
     private static Optional<Write> updateIfOutdated(StoredObject existing, ObjectNode desired) {
         boolean upToDate =
                 desired.properties().stream()
-                        .allMatch(
-                                field -> existing.content().at(field.getKey()).equals(field.getValue()));
-        return upToDate || "false".equals(existing.content().annotations().get(AUTO_UPDATE_ANNOTATION))
+                        .allMatch(field ->
+                                existing.content().at(field.getKey()).equals(field.getValue()));
+        return upToDate
+                        || "false"
+                                .equals(
+                                        existing.content()
+                                                .annotations()
+                                                .get(AUTO_UPDATE_ANNOTATION))
                 ? Optional.empty()
                 : Optional.of(
                         Write.update(
@@ -105,9 +116,7 @@ public final class SystemObjectInitializer {
         return object;
     }
 
-    /**
- * Returns true if the object was created, or false if it already existed.
- */
+    /** Returns true if the object was created, or false if it already existed. */
     private boolean createIfAbsent(ResourceKey key, ObjectNode object) {
         return switch (store.write(Write.create(key, Document.wrap(object)))) {
             case WriteOutcome.Written ignored -> true;

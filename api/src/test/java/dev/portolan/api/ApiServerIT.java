@@ -64,7 +64,11 @@ class ApiServerIT {
     @Test
     void impersonationRequiresPermissionAndUserName() {
         Map<String, String> asEve =
-                Map.of("Authorization", "Bearer " + TestApiServer.ADMIN_TOKEN, "Impersonate-User", "eve");
+                Map.of(
+                        "Authorization",
+                        "Bearer " + TestApiServer.ADMIN_TOKEN,
+                        "Impersonate-User",
+                        "eve");
         assertThat(client.get("/api", asEve).code()).isEqualTo(200);
         assertThat(client.get(CONFIG_MAPS, asEve).code()).isEqualTo(403);
 
@@ -140,7 +144,8 @@ class ApiServerIT {
         try (TestApiClient.OpenWatch watch =
                 client.watch(CONFIG_MAPS + "?watch=1&resourceVersion=" + revision)) {
             await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(watch.eventSummaries()).containsExactly("ADDED two"));
+                    .untilAsserted(
+                            () -> assertThat(watch.eventSummaries()).containsExactly("ADDED two"));
         }
     }
 

@@ -3,8 +3,8 @@ package dev.portolan.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.api.security.UserIdentity;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -24,9 +24,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.Map;
 
-/**
- * Tests the API server with the fabric8 client, which Portolan uses to access member clusters.
- */
+/** Tests the API server with the fabric8 client, which Portolan uses to access member clusters. */
 class Fabric8IT {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -53,7 +51,8 @@ class Fabric8IT {
             await().atMost(TIMEOUT)
                     .until(() -> informer.getStore().getByKey("default/before") != null);
             client.resource(configMap("after", "1")).create();
-            await().atMost(TIMEOUT).until(() -> informer.getStore().getByKey("default/after") != null);
+            await().atMost(TIMEOUT)
+                    .until(() -> informer.getStore().getByKey("default/after") != null);
             client.configMaps().inNamespace("default").withName("before").delete();
             await().atMost(TIMEOUT)
                     .until(() -> informer.getStore().getByKey("default/before") == null);

@@ -26,9 +26,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/**
- * Tests per-user flow control and response streaming through the HTTP API.
- */
+/** Tests per-user flow control and response streaming through the HTTP API. */
 class HttpFlowControlIT {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -68,20 +66,25 @@ class HttpFlowControlIT {
             List<HttpClientResponse> watches =
                     Stream.generate(() ->
                                     TestApiClient.await(
-                                            mallory.getWithoutReadingBody(CONFIG_MAPS + "?watch=1", headersFor("mallory"))))
+                                            mallory.getWithoutReadingBody(
+                                                    CONFIG_MAPS + "?watch=1",
+                                                    headersFor("mallory"))))
                             .limit(500)
                             .toList();
             assertThat(watches).allMatch(watch -> watch.statusCode() == 200);
 
-            TestApiClient.Response throttled = other.get(CONFIG_MAPS + "?watch=1", headersFor("mallory"));
+            TestApiClient.Response throttled =
+                    other.get(CONFIG_MAPS + "?watch=1", headersFor("mallory"));
             assertThat(throttled.code()).isEqualTo(429);
             assertThat(throttled.headers()).containsKey("retry-after");
             assertThat(throttled.text()).contains("too many open watches");
-            assertThat(other.get(CONFIG_MAPS, headersFor("alice")).json().items("items")).hasSize(3);
+            assertThat(other.get(CONFIG_MAPS, headersFor("alice")).json().items("items"))
+                    .hasSize(3);
 
             watches.forEach(watch -> watch.request().reset());
             await().atMost(TIMEOUT).until(() -> server.store().openWatches() == 0);
-            assertThat(other.get(CONFIG_MAPS, headersFor("mallory")).json().items("items")).hasSize(3);
+            assertThat(other.get(CONFIG_MAPS, headersFor("mallory")).json().items("items"))
+                    .hasSize(3);
         }
     }
 

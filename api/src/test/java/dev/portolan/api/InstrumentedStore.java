@@ -22,7 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * A store wrapper for tests that counts open watches and can inject failures. Wraps a new in-memory store by default.
+ * A store wrapper for tests that counts open watches and can inject failures. Wraps a new in-memory
+ * store by default.
  */
 public final class InstrumentedStore implements ResourceStore, AutoCloseable {
     private final ResourceStore delegate;
@@ -43,9 +44,7 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
         this(memory, memory::close);
     }
 
-    /**
- * Wraps a store that the caller remains responsible for closing.
- */
+    /** Wraps a store that the caller remains responsible for closing. */
     public InstrumentedStore(ResourceStore delegate) {
         this(delegate, () -> {});
     }
@@ -59,9 +58,7 @@ public final class InstrumentedStore implements ResourceStore, AutoCloseable {
         return openWatches.get();
     }
 
-    /**
- * Makes writes and linearizable reads fail until {@link #recover} is called.
- */
+    /** Makes writes and linearizable reads fail until {@link #recover} is called. */
     public void failWith(StoreException.Reason reason) {
         injectedFailure = reason;
     }

@@ -27,7 +27,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A blocking HTTP client for a {@link TestApiServer}. Methods that take no headers authenticate as the administrator.
+ * A blocking HTTP client for a {@link TestApiServer}. Methods that take no headers authenticate as
+ * the administrator.
  */
 final class TestApiClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -57,18 +58,14 @@ final class TestApiClient implements AutoCloseable {
                                 new WebSocketClientOptions().setSsl(true).setTrustOptions(trust));
     }
 
-    /**
- * A fully read HTTP response. Header names are in lower case.
- */
+    /** A fully read HTTP response. Header names are in lower case. */
     record Response(int code, Map<String, String> headers, HttpVersion version, String text) {
         Document json() {
             return Document.parse(text);
         }
     }
 
-    /**
- * An open watch, which collects events as they arrive.
- */
+    /** An open watch, which collects events as they arrive. */
     record OpenWatch(List<Document> events, Runnable closer) implements AutoCloseable {
         List<String> eventSummaries() {
             return events.stream()
@@ -113,9 +110,7 @@ final class TestApiClient implements AutoCloseable {
                                                         bytes.toString()))));
     }
 
-    /**
- * Sends only the headers of an anonymous chunked POST, and returns the response status.
- */
+    /** Sends only the headers of an anonymous chunked POST, and returns the response status. */
     int postAnonymouslyWithoutSendingBody(String path) {
         HttpClientRequest request = await(http.request(options(HttpMethod.POST, path, Map.of())));
         request.setChunked(true).writeHead();
@@ -133,9 +128,7 @@ final class TestApiClient implements AutoCloseable {
         return headers;
     }
 
-    /**
- * Sends a GET and pauses the response after its headers, to simulate a stalled client.
- */
+    /** Sends a GET and pauses the response after its headers, to simulate a stalled client. */
     Future<HttpClientResponse> getWithoutReadingBody(String path, Map<String, String> headers) {
         return http.request(options(HttpMethod.GET, path, headers))
                 .compose(request -> {
@@ -147,12 +140,11 @@ final class TestApiClient implements AutoCloseable {
                 });
     }
 
-    /**
- * Opens a watch over a streaming HTTP response.
- */
+    /** Opens a watch over a streaming HTTP response. */
     OpenWatch watch(String path) {
         List<Document> events = new CopyOnWriteArrayList<>();
-        HttpClientRequest request = await(http.request(options(HttpMethod.GET, path, ADMIN_HEADERS)));
+        HttpClientRequest request =
+                await(http.request(options(HttpMethod.GET, path, ADMIN_HEADERS)));
         // Register the handler before sending: Vert.x drops data that arrives without one.
         Future<HttpClientResponse> responseFuture =
                 request.response()
@@ -172,7 +164,8 @@ final class TestApiClient implements AutoCloseable {
         await(request.end());
         HttpClientResponse response = await(responseFuture);
         if (response.statusCode() != 200) {
-            throw new AssertionError("the watch request failed with status " + response.statusCode());
+            throw new AssertionError(
+                    "the watch request failed with status " + response.statusCode());
         }
         return new OpenWatch(events, () -> await(request.connection().close()));
     }

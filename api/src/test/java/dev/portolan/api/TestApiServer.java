@@ -1,15 +1,14 @@
 package dev.portolan.api;
 
-import dev.portolan.api.listener.ServingEndpoint;
-
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.UserLimits;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.api.security.UserIdentity;
 
 import io.vertx.core.Vertx;
 
@@ -21,14 +20,13 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * A test API server with an in-memory store on a free loopback port. It has tokens for one administrator and three tenants.
+ * A test API server with an in-memory store on a free loopback port. It has tokens for one
+ * administrator and three tenants.
  */
 public final class TestApiServer implements AutoCloseable {
     public static final String ADMIN_TOKEN = "the-operators-token";
 
-    /**
- * Users without roles. Each user's token equals the user name.
- */
+    /** Users without roles. Each user's token equals the user name. */
     static final List<String> TENANTS = List.of("alice", "mallory", "trudy");
 
     private final Vertx vertx = Vertx.vertx();
@@ -48,7 +46,9 @@ public final class TestApiServer implements AutoCloseable {
                 new FlowControl(
                         UserLimits.of(5, Duration.ofMinutes(10), UserLimits.DEFAULT.maxWatches()));
         ApiServerOptions options =
-                ApiServerOptions.of("test", ServingEndpoint.of("127.0.0.1", 0, authority).withFlowControl(flow))
+                ApiServerOptions.of(
+                                "test",
+                                ServingEndpoint.of("127.0.0.1", 0, authority).withFlowControl(flow))
                         .withTokens(new BearerTokens(tokens))
                         .withAdmissions(BuiltInAdmissionChecks.inOrder(kinds));
         RandomGenerator random = RandomGenerator.getDefault();
@@ -86,9 +86,7 @@ public final class TestApiServer implements AutoCloseable {
         return vertx;
     }
 
-    /**
- * Returns a kubeconfig with the administrator's token.
- */
+    /** Returns a kubeconfig with the administrator's token. */
     public Kubeconfig kubeconfig() {
         return kubeconfig(new Kubeconfig.Token(ADMIN_TOKEN));
     }

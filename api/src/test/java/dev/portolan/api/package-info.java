@@ -1,6 +1,4 @@
-/**
- * Integration tests that call the API server over the network.
- */
+/** Integration tests that call the API server over the network. */
 @NullMarked
 package dev.portolan.api;
 

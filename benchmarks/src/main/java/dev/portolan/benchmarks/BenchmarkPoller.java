@@ -4,25 +4,22 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Polling with a timeout, for example to wait until a child process is ready.
- */
+/** Polling with a timeout, for example to wait until a child process is ready. */
 public final class BenchmarkPoller {
     private static final Duration DEFAULT_INTERVAL = Duration.ofMillis(50);
 
     private BenchmarkPoller() {}
 
     /**
- * Polls until the probe returns a value.
- * @throws IllegalStateException on timeout or interruption
- */
+     * Polls until the probe returns a value.
+     *
+     * @throws IllegalStateException on timeout or interruption
+     */
     public static <T> T until(Duration timeout, String description, Supplier<Optional<T>> probe) {
         return until(timeout, DEFAULT_INTERVAL, description, probe);
     }
 
-    /**
- * Polls at the given interval, for probes that are expensive.
- */
+    /** Polls at the given interval, for probes that are expensive. */
     public static <T> T until(
             Duration timeout, Duration interval, String description, Supplier<Optional<T>> probe) {
         long deadline = System.nanoTime() + timeout.toNanos();

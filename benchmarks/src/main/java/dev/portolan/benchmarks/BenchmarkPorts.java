@@ -6,9 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A finder of free loopback TCP ports for child processes. The ports are not reserved.
- */
+/** A finder of free loopback TCP ports for child processes. The ports are not reserved. */
 public final class BenchmarkPorts {
     private BenchmarkPorts() {}
 

@@ -9,17 +9,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * The results of one suite, which can be formatted for a terminal or as a JSON result file.
- */
-public record BenchmarkReport(String area, Instant startedAt, Machine machine, boolean quick, List<ResultRow> rows) {
+/** The results of one suite, which can be formatted for a terminal or as a JSON result file. */
+public record BenchmarkReport(
+        String area, Instant startedAt, Machine machine, boolean quick, List<ResultRow> rows) {
     public BenchmarkReport {
         rows = List.copyOf(rows);
     }
 
-    /**
- * The environment of a run. The component names are keys in the result file.
- */
+    /** The environment of a run. The component names are keys in the result file. */
     public record Machine(
             int cores, long memoryMebibytes, String cpu, String os, String jdk, String commit) {}
 
@@ -28,8 +25,9 @@ public record BenchmarkReport(String area, Instant startedAt, Machine machine, b
     }
 
     /**
- * Formats one line per row: label, measured value, goal, peer's result, and {@code ok} or {@code short}.
- */
+     * Formats one line per row: label, measured value, goal, peer's result, and {@code ok} or
+     * {@code short}.
+     */
     public String toText() {
         int width = rows.stream().mapToInt(row -> row.label().length()).max().orElse(0);
         StringBuilder text = new StringBuilder();
@@ -68,8 +66,10 @@ public record BenchmarkReport(String area, Instant startedAt, Machine machine, b
 
     private static String formatGoal(ResultRow row) {
         return switch (row.goal()) {
-            case ResultRow.Goal.AtMost atMost -> "≤ " + formatNumber(atMost.bound()) + " " + row.unit();
-            case ResultRow.Goal.AtLeast atLeast -> "≥ " + formatNumber(atLeast.bound()) + " " + row.unit();
+            case ResultRow.Goal.AtMost atMost ->
+                    "≤ " + formatNumber(atMost.bound()) + " " + row.unit();
+            case ResultRow.Goal.AtLeast atLeast ->
+                    "≥ " + formatNumber(atLeast.bound()) + " " + row.unit();
         };
     }
 

@@ -10,12 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A child process whose output goes to a file. It is killed on close or when this JVM shuts down. If this JVM is itself killed, the child sees end-of-file on its standard input.
+ * A child process whose output goes to a file. It is killed on close or when this JVM shuts down.
+ * If this JVM is itself killed, the child sees end-of-file on its standard input.
  */
 public final class ChildProcess implements AutoCloseable {
     /**
- * The JVM options that {@code ./portolan} uses for a resolver, except those that only affect startup.
- */
+     * The JVM options that {@code ./portolan} uses for a resolver, except those that only affect
+     * startup.
+     */
     public static final List<String> RESOLVER_JVM_OPTIONS =
             List.of("-XX:+UseSerialGC", "-XX:+UseTransparentHugePages", "-Xmx1g");
 
@@ -48,10 +50,9 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the command that runs a benchmark class with the JVM flags that a daemon needs.
- */
-    public static List<String> javaCommand(List<String> options, Class<?> mainClass, List<String> arguments) {
+    /** Returns the command that runs a benchmark class with the JVM flags that a daemon needs. */
+    public static List<String> javaCommand(
+            List<String> options, Class<?> mainClass, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED");
@@ -67,9 +68,7 @@ public final class ChildProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /**
- * Returns the CPU time used by the process and its live descendants.
- */
+    /** Returns the CPU time used by the process and its live descendants. */
     public Duration cpuTime() {
         return Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .flatMap(handle -> handle.info().totalCpuDuration().stream())
@@ -77,9 +76,10 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
- * Checks that the process is running.
- * @throws IllegalStateException if it has exited; the message names its output file
- */
+     * Checks that the process is running.
+     *
+     * @throws IllegalStateException if it has exited; the message names its output file
+     */
     public void requireAlive() {
         if (!process.isAlive()) {
             throw new IllegalStateException(
@@ -92,7 +92,8 @@ public final class ChildProcess implements AutoCloseable {
         process.destroyForcibly();
         try {
             if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(name + " did not exit after SIGKILL: pid " + process.pid());
+                throw new IllegalStateException(
+                        name + " did not exit after SIGKILL: pid " + process.pid());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

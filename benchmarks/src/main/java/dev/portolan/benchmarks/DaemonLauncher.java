@@ -6,8 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A launcher of one control node on loopback, through {@code ./portolan daemon}. The working directory must be a built checkout.
- * @param directory holds the node's settings, data and log, and the certificate authority that all nodes share
+ * A launcher of one control node on loopback, through {@code ./portolan daemon}. The working
+ * directory must be a built checkout.
+ *
+ * @param directory holds the node's settings, data and log, and the certificate authority that all
+ *     nodes share
  */
 public record DaemonLauncher(Path directory, String node) {
     /**

@@ -10,29 +10,32 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A load generator that repeats a blocking operation on several virtual threads, and records throughput and latency.
+ * A load generator that repeats a blocking operation on several virtual threads, and records
+ * throughput and latency.
  */
 public final class LoadGenerator {
     private LoadGenerator() {}
 
     /**
- * The operation under test. It receives the worker's index and that worker's iteration number.
- */
+     * The operation under test. It receives the worker's index and that worker's iteration number.
+     */
     @FunctionalInterface
     public interface Operation {
         void run(int worker, long iteration) throws Exception;
     }
 
     /**
- * The measurements after the warm-up.
- * @param perSecond completed operations per second
- * @param latencyNanos the latency of each operation, in ascending order
- */
+     * The measurements after the warm-up.
+     *
+     * @param perSecond completed operations per second
+     * @param latencyNanos the latency of each operation, in ascending order
+     */
     public record Result(double perSecond, List<Long> latencyNanos) {
         /**
- * Returns a latency quantile.
- * @param fraction the quantile, from 0 to 1
- */
+         * Returns a latency quantile.
+         *
+         * @param fraction the quantile, from 0 to 1
+         */
         public double quantileMillis(double fraction) {
             if (latencyNanos.isEmpty()) {
                 throw new IllegalStateException("no operation completed");
@@ -42,28 +45,40 @@ public final class LoadGenerator {
     }
 
     /**
- * Returns the operations per second at saturation.
- * @throws ExecutionException if an operation fails
- */
-    public static double measureThroughput(int workers, Duration warmUp, Duration duration, Operation operation)
+     * Returns the operations per second at saturation.
+     *
+     * @throws ExecutionException if an operation fails
+     */
+    public static double measureThroughput(
+            int workers, Duration warmUp, Duration duration, Operation operation)
             throws InterruptedException, ExecutionException {
         return saturate(workers, warmUp, duration, operation).perSecond();
     }
 
     /**
- * Runs a closed loop: each worker starts its next operation as soon as the previous one completes.
- * @throws ExecutionException if an operation fails
- */
-    public static Result saturate(int workers, Duration warmUp, Duration duration, Operation operation)
+     * Runs a closed loop: each worker starts its next operation as soon as the previous one
+     * completes.
+     *
+     * @throws ExecutionException if an operation fails
+     */
+    public static Result saturate(
+            int workers, Duration warmUp, Duration duration, Operation operation)
             throws InterruptedException, ExecutionException {
-        return run(workers, warmUp, duration, operation, (worker, iteration, start) -> System.nanoTime());
+        return run(
+                workers,
+                warmUp,
+                duration,
+                operation,
+                (worker, iteration, start) -> System.nanoTime());
     }
 
     /**
- * Runs operations at a fixed rate. Latency counts from the scheduled start, which avoids coordinated omission.
- * @param perSecond the total rate of all workers
- * @throws ExecutionException if an operation fails
- */
+     * Runs operations at a fixed rate. Latency counts from the scheduled start, which avoids
+     * coordinated omission.
+     *
+     * @param perSecond the total rate of all workers
+     * @throws ExecutionException if an operation fails
+     */
     public static Result runAtRate(
             double perSecond, int workers, Duration warmUp, Duration duration, Operation operation)
             throws InterruptedException, ExecutionException {
@@ -77,9 +92,7 @@ public final class LoadGenerator {
                         start + (long) (intervalNanos * (iteration + (double) worker / workers)));
     }
 
-    /**
- * The scheduled start of each operation, on the {@link System#nanoTime} clock.
- */
+    /** The scheduled start of each operation, on the {@link System#nanoTime} clock. */
     private interface Schedule {
         long due(int worker, long iteration, long start);
     }
@@ -120,7 +133,9 @@ public final class LoadGenerator {
     }
 
     private static void sleepUntil(long due) {
-        for (long remainingNanos = due - System.nanoTime(); remainingNanos > 0; remainingNanos = due - System.nanoTime()) {
+        for (long remainingNanos = due - System.nanoTime();
+                remainingNanos > 0;
+                remainingNanos = due - System.nanoTime()) {
             LockSupport.parkNanos(remainingNanos);
         }
     }

@@ -7,7 +7,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The source of the hardware, OS, JDK and Git commit in a report. Details that cannot be read are {@code unknown}, or 0 for memory.
+ * The source of the hardware, OS, JDK and Git commit in a report. Details that cannot be read are
+ * {@code unknown}, or 0 for memory.
  */
 public final class MachineInspector {
     private static final String UNKNOWN = "unknown";

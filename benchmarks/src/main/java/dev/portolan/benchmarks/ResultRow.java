@@ -4,19 +4,20 @@ import java.util.Optional;
 
 /**
  * One measurement in a benchmark report, with its goal.
+ *
  * @param label the quantity and its conditions; identifies the row across result files
  * @param measured the measured value, in {@code unit}
  * @param goal the bound that the value must meet
- * @param peer the result of a baseline such as etcd or NSD, from the same run unless the text says otherwise
+ * @param peer the result of a baseline such as etcd or NSD, from the same run unless the text says
+ *     otherwise
  */
-public record ResultRow(String label, double measured, String unit, Goal goal, Optional<String> peer) {
+public record ResultRow(
+        String label, double measured, String unit, Goal goal, Optional<String> peer) {
     public boolean meetsGoal() {
         return goal.isMetBy(measured);
     }
 
-    /**
- * An inclusive upper or lower bound on a measurement.
- */
+    /** An inclusive upper or lower bound on a measurement. */
     public sealed interface Goal {
         boolean isMetBy(double value);
 
@@ -37,9 +38,7 @@ public record ResultRow(String label, double measured, String unit, Goal goal, O
         }
     }
 
-    /**
- * Returns a row without a baseline.
- */
+    /** Returns a row without a baseline. */
     public static ResultRow of(String label, double measured, String unit, Goal goal) {
         return new ResultRow(label, measured, unit, goal, Optional.empty());
     }

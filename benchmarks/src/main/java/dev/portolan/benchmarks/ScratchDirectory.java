@@ -6,9 +6,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/**
- * A temporary directory for one measurement. Closing deletes it recursively.
- */
+/** A temporary directory for one measurement. Closing deletes it recursively. */
 public record ScratchDirectory(Path path) implements AutoCloseable {
     public static ScratchDirectory create(String prefix) throws IOException {
         return new ScratchDirectory(Files.createTempDirectory(prefix));

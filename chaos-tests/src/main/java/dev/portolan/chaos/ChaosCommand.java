@@ -10,7 +10,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * {@code portolan chaos SUITE}: the entry point for long runs of the fault injection and fuzzing suites.
+ * {@code portolan chaos SUITE}: the entry point for long runs of the fault injection and fuzzing
+ * suites.
  */
 @Command(
         name = "chaos",

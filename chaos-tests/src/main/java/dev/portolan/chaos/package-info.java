@@ -1,5 +1,7 @@
 /**
- * Whole-system tests: a seeded, single-threaded simulation in virtual time, fault injection against real processes (kill, pause, partition, disk faults), fuzzers, and checks of the repository's own conventions.
+ * Whole-system tests: a seeded, single-threaded simulation in virtual time, fault injection against
+ * real processes (kill, pause, partition, disk faults), fuzzers, and checks of the repository's own
+ * conventions.
  */
 @NullMarked
 package dev.portolan.chaos;

@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The parser and validator of the daemon's settings, which also defines their defaults and ranges. It does no I/O: the caller supplies the file's text, the environment and the flags.
+ * The parser and validator of the daemon's settings, which also defines their defaults and ranges.
+ * It does no I/O: the caller supplies the file's text, the environment and the flags.
  */
 public final class ConfigReader {
     private static final String DNS_LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
@@ -29,9 +30,7 @@ public final class ConfigReader {
         this.settings = new SettingsReader(sources, problems);
     }
 
-    /**
- * Returns the validated settings, or every problem that was found.
- */
+    /** Returns the validated settings, or every problem that was found. */
     public static ConfigResult read(ConfigSources sources) {
         ConfigReader reader = new ConfigReader(sources);
         PortolanConfig config = reader.config();
@@ -126,13 +125,16 @@ public final class ConfigReader {
         }
         if (configured.size() == files.size()) {
             return Optional.of(
-                    new PortolanConfig.NodeTls(configured.get(0), configured.get(1), configured.get(2)));
+                    new PortolanConfig.NodeTls(
+                            configured.get(0), configured.get(1), configured.get(2)));
         }
         files.forEach((key, file) -> {
             if (file.isEmpty()) {
                 settings.reportProblem(
                         key,
-                        "is missing: set all of " + String.join(", ", files.keySet()) + ", or none to use the certificate authority in api.pki");
+                        "is missing: set all of "
+                                + String.join(", ", files.keySet())
+                                + ", or none to use the certificate authority in api.pki");
             }
         });
         return Optional.empty();
@@ -150,16 +152,16 @@ public final class ConfigReader {
     }
 
     /**
- * Checks the settings of a joining node. Any cluster size is allowed, because nodes are added one at a time.
- */
+     * Checks the settings of a joining node. Any cluster size is allowed, because nodes are added
+     * one at a time.
+     */
     private void checkJoin(String nodeName, List<PortolanConfig.Peer> peers) {
         // The name must be explicit: the default is probably taken by the first node.
         var _ = settings.required("node.name", text -> text);
         checkPeerNames(nodeName, peers);
         if (peers.stream().allMatch(peer -> peer.name().equals(nodeName))) {
             settings.reportProblem(
-                    "control.peers",
-                    "must include a running node to join: {name, address}");
+                    "control.peers", "must include a running node to join: {name, address}");
         }
     }
 
@@ -230,7 +232,10 @@ public final class ConfigReader {
         if (!near.isEmpty() && !near.matches(DNS_LABEL)) {
             settings.reportProblem(
                     "dns.near",
-                    "\"" + near + "\" is not a valid member cluster name: use lower-case letters, digits and '-'");
+                    "\""
+                            + near
+                            + "\" is not a valid member cluster name: use lower-case letters,"
+                            + " digits and '-'");
             return Optional.empty();
         }
         return near.isEmpty() ? Optional.empty() : Optional.of(near);
@@ -265,7 +270,9 @@ public final class ConfigReader {
         }
         settings.reportProblem(
                 "telemetry.traces",
-                "\"" + traces + "\" is not an OTLP collector URL: write http://HOST:4318/v1/traces");
+                "\""
+                        + traces
+                        + "\" is not an OTLP collector URL: write http://HOST:4318/v1/traces");
         return new PortolanConfig.Telemetry(Optional.empty());
     }
 

@@ -9,17 +9,13 @@ import java.util.stream.Collectors;
 public sealed interface ConfigResult {
     record Valid(PortolanConfig config) implements ConfigResult {}
 
-    /**
- * Rejected settings, with the problems in the order in which they were found.
- */
+    /** Rejected settings, with the problems in the order in which they were found. */
     record Invalid(List<ConfigProblem> problems) implements ConfigResult {
         public Invalid {
             problems = List.copyOf(problems);
         }
 
-        /**
- * Returns one line of text for each problem.
- */
+        /** Returns one line of text for each problem. */
         public String describe() {
             return problems.stream().map(ConfigProblem::toString).collect(Collectors.joining("\n"));
         }

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All settings of one daemon, with components named after the keys of the settings file. Immutable. {@link ConfigReader} creates it and validates every value.
+ * All settings of one daemon, with components named after the keys of the settings file. Immutable.
+ * {@link ConfigReader} creates it and validates every value.
  */
 public record PortolanConfig(
         Node node,
@@ -25,10 +26,11 @@ public record PortolanConfig(
         Telemetry telemetry) {
 
     /**
- * The identity and data directory of this control node.
- * @param name a DNS label, unique in the control cluster
- * @param dataDir the directory for the Raft log, snapshots and certificates
- */
+     * The identity and data directory of this control node.
+     *
+     * @param name a DNS label, unique in the control cluster
+     * @param dataDir the directory for the Raft log, snapshots and certificates
+     */
     public record Node(String name, Path dataDir) {}
 
     /** The limits on what API clients may store in one namespace and in total. */
@@ -42,17 +44,23 @@ public record PortolanConfig(
     public record StorageLimit(int objects, int megabytes) {}
 
     /**
- * The control cluster's settings. The leader's {@code history}, {@code historyMegabytes} and {@code requestsPerClient} apply to all nodes.
- * @param raft this node's address for Raft traffic
- * @param peers the 1, 3 or 5 initial nodes, this one included; empty for a single node. Later membership changes are recorded in the log
- * @param join whether a node without data waits to be added to a running cluster instead of bootstrapping one; {@code peers} then lists this node and some running ones
- * @param electionTimeout the time without a heartbeat after which a follower starts an election
- * @param heartbeat the interval between the leader's heartbeats
- * @param history the number of past changes from which a watch can resume
- * @param historyMegabytes the approximate size limit of that history
- * @param requestsPerClient the number of recent writes per node that are remembered to deduplicate retries
- * @param tls this node's credentials for mutual TLS; empty to use the certificate authority in {@link Api#pki}
- */
+     * The control cluster's settings. The leader's {@code history}, {@code historyMegabytes} and
+     * {@code requestsPerClient} apply to all nodes.
+     *
+     * @param raft this node's address for Raft traffic
+     * @param peers the 1, 3 or 5 initial nodes, this one included; empty for a single node. Later
+     *     membership changes are recorded in the log
+     * @param join whether a node without data waits to be added to a running cluster instead of
+     *     bootstrapping one; {@code peers} then lists this node and some running ones
+     * @param electionTimeout the time without a heartbeat after which a follower starts an election
+     * @param heartbeat the interval between the leader's heartbeats
+     * @param history the number of past changes from which a watch can resume
+     * @param historyMegabytes the approximate size limit of that history
+     * @param requestsPerClient the number of recent writes per node that are remembered to
+     *     deduplicate retries
+     * @param tls this node's credentials for mutual TLS; empty to use the certificate authority in
+     *     {@link Api#pki}
+     */
     public record Control(
             HostPort raft,
             List<Peer> peers,
@@ -69,22 +77,25 @@ public record PortolanConfig(
     }
 
     /**
- * The PEM files for mutual TLS between control nodes.
- * @param certificate this node's certificate, with the subject alternative name {@code portolan://portolan/NAME}, followed by any intermediates
- * @param key the private key, in PKCS#8
- * @param authority the trusted CA certificates
- */
+     * The PEM files for mutual TLS between control nodes.
+     *
+     * @param certificate this node's certificate, with the subject alternative name {@code
+     *     portolan://portolan/NAME}, followed by any intermediates
+     * @param key the private key, in PKCS#8
+     * @param authority the trusted CA certificates
+     */
     public record NodeTls(Path certificate, Path key, Path authority) {}
 
     /** One node of the control cluster. */
     public record Peer(String name, HostPort address) {}
 
     /**
- * The Kubernetes API server's settings.
- * @param pki the directory of the certificate authority, which all control nodes share
- * @param names additional subject alternative names for the serving certificate
- * @param tokens the accepted static bearer tokens
- */
+     * The Kubernetes API server's settings.
+     *
+     * @param pki the directory of the certificate authority, which all control nodes share
+     * @param names additional subject alternative names for the serving certificate
+     * @param tokens the accepted static bearer tokens
+     */
     public record Api(HostPort listen, Path pki, List<String> names, List<Token> tokens) {
         public Api {
             names = List.copyOf(names);
@@ -92,9 +103,7 @@ public record PortolanConfig(
         }
     }
 
-    /**
- * A static bearer token. It is read from a file, so that the settings contain no secret.
- */
+    /** A static bearer token. It is read from a file, so that the settings contain no secret. */
     public record Token(Path tokenFile, String user, List<String> groups) {
         public Token {
             groups = List.copyOf(groups);
@@ -102,28 +111,31 @@ public record PortolanConfig(
     }
 
     /**
- * The share of this node that each user outside {@code system:masters} gets.
- * @param cpuPercent the average CPU use, as a percentage of all cores
- * @param cpuBurst the CPU time that a user can save up
- * @param watches the maximum number of concurrent watches
- */
+     * The share of this node that each user outside {@code system:masters} gets.
+     *
+     * @param cpuPercent the average CPU use, as a percentage of all cores
+     * @param cpuBurst the CPU time that a user can save up
+     * @param watches the maximum number of concurrent watches
+     */
     public record Fairness(int cpuPercent, Duration cpuBurst, int watches) {
         public static final Fairness DEFAULT = new Fairness(5, Duration.ofSeconds(10), 500);
     }
 
-    /**
- * The gRPC placement API's settings.
- */
+    /** The gRPC placement API's settings. */
     public record Grpc(HostPort listen) {}
 
     /**
- * The DNS server's settings.
- * @param corefile the Corefile; empty for the built-in one, which serves {@code clusterset.local}
- * @param listen the listen address of the built-in Corefile
- * @param near the member cluster closest to this node; its latencies order the responses to clients outside all members
- * @param slowStart the time over which a new or recovered member ramps up to its full share of responses; zero disables the ramp
- * @param globalZones the zones in which the built-in Corefile serves GlobalNames
- */
+     * The DNS server's settings.
+     *
+     * @param corefile the Corefile; empty for the built-in one, which serves {@code
+     *     clusterset.local}
+     * @param listen the listen address of the built-in Corefile
+     * @param near the member cluster closest to this node; its latencies order the responses to
+     *     clients outside all members
+     * @param slowStart the time over which a new or recovered member ramps up to its full share of
+     *     responses; zero disables the ramp
+     * @param globalZones the zones in which the built-in Corefile serves GlobalNames
+     */
     public record Dns(
             Optional<Path> corefile,
             Optional<String> near,
@@ -140,29 +152,38 @@ public record PortolanConfig(
     }
 
     /**
- * The defences against UDP queries with a spoofed source address. All are off by default.
- * @param cookies whether the server issues and checks DNS cookies
- * @param cookieSecretFile a file with 32 hexadecimal digits, identical on all nodes behind one address; empty to generate a secret on each node
- * @param repliesPerSecond the response rate limit per client network, for queries without a cookie; 0 for no limit
- */
+     * The defences against UDP queries with a spoofed source address. All are off by default.
+     *
+     * @param cookies whether the server issues and checks DNS cookies
+     * @param cookieSecretFile a file with 32 hexadecimal digits, identical on all nodes behind one
+     *     address; empty to generate a secret on each node
+     * @param repliesPerSecond the response rate limit per client network, for queries without a
+     *     cookie; 0 for no limit
+     */
     public record DnsUdp(boolean cookies, Optional<Path> cookieSecretFile, int repliesPerSecond) {}
 
     /**
- * The health checks of member clusters.
- * @param unreachableAfter the time for which a member's API server may fail before the member stops being Ready
- * @param observe the interval between probes of a member's API server; its objects arrive by watch
- */
+     * The health checks of member clusters.
+     *
+     * @param unreachableAfter the time for which a member's API server may fail before the member
+     *     stops being Ready
+     * @param observe the interval between probes of a member's API server; its objects arrive by
+     *     watch
+     */
     public record Members(Duration unreachableAfter, Duration observe) {}
 
     /**
- * The settings of volume replication.
- * @param drift the maximum clock drift between two machines during one lease
- */
+     * The settings of volume replication.
+     *
+     * @param drift the maximum clock drift between two machines during one lease
+     */
     public record Volumes(Duration drift) {}
 
     /**
- * The settings for exporting traces.
- * @param traces the OTLP/HTTP endpoint, such as {@code http://HOST:4318/v1/traces}; empty to export nothing
- */
+     * The settings for exporting traces.
+     *
+     * @param traces the OTLP/HTTP endpoint, such as {@code http://HOST:4318/v1/traces}; empty to
+     *     export nothing
+     */
     public record Telemetry(Optional<URI> traces) {}
 }

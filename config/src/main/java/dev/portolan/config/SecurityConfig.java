@@ -8,7 +8,9 @@ import java.util.Optional;
 
 /**
  * The settings for encryption at rest, TLS, OIDC and audit logging (see docs/security.md).
- * @param keyFile the Tink keyset that encrypts Secrets; empty for {@code secrets.keyset} in {@code api.pki}
+ *
+ * @param keyFile the Tink keyset that encrypts Secrets; empty for {@code secrets.keyset} in {@code
+ *     api.pki}
  * @param tls an additional serving certificate for the Kubernetes and gRPC APIs
  * @param oidc the issuer whose ID tokens are accepted
  * @param audit empty if no audit log is written

@@ -99,7 +99,8 @@ final class SecurityConfigReader {
     private List<String> algorithms() {
         List<String> configured = settings.textList("api.oidc.signingAlgorithms");
         if (!SIGNING_ALGORITHMS.containsAll(configured)) {
-            settings.reportProblem("api.oidc.signingAlgorithms", "must be among " + SIGNING_ALGORITHMS);
+            settings.reportProblem(
+                    "api.oidc.signingAlgorithms", "must be among " + SIGNING_ALGORITHMS);
         }
         return configured.isEmpty() ? List.of("RS256") : configured;
     }

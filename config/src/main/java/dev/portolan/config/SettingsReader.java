@@ -19,7 +19,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Typed access to settings from flags, the environment and the file, in that order of precedence. It records each key that is read, so that the others can be reported as unknown. An invalid value is reported and replaced by its default, so that one pass finds all problems.
+ * Typed access to settings from flags, the environment and the file, in that order of precedence.
+ * It records each key that is read, so that the others can be reported as unknown. An invalid value
+ * is reported and replaced by its default, so that one pass finds all problems.
  */
 final class SettingsReader {
     private static final String ENVIRONMENT_PREFIX = "PORTOLAN_";
@@ -59,9 +61,7 @@ final class SettingsReader {
         return read(key, Optional.empty(), text -> Optional.of(Path.of(text)));
     }
 
-    /**
- * Reads a duration between {@code min} and {@code max}, inclusive.
- */
+    /** Reads a duration between {@code min} and {@code max}, inclusive. */
     Duration duration(String key, Duration defaultValue, Duration min, Duration max) {
         return read(
                 key,
@@ -105,9 +105,7 @@ final class SettingsReader {
                 });
     }
 
-    /**
- * Reads a boolean that defaults to false.
- */
+    /** Reads a boolean that defaults to false. */
     boolean booleanValue(String key) {
         return read(
                 key,
@@ -137,8 +135,9 @@ final class SettingsReader {
     }
 
     /**
- * Returns the keys of a list's elements, such as {@code control.peers[0]}. Only the file can define a list.
- */
+     * Returns the keys of a list's elements, such as {@code control.peers[0]}. Only the file can
+     * define a list.
+     */
     List<String> elementKeys(String key) {
         if (find(key).filter(value -> !value.text().isEmpty()).isPresent()) {
             reportProblem(key, "must be a list in the settings file, such as [a, b]");
@@ -156,8 +155,9 @@ final class SettingsReader {
     }
 
     /**
- * Reads a setting without a default. Reports a problem and returns empty if it is missing or invalid.
- */
+     * Reads a setting without a default. Reports a problem and returns empty if it is missing or
+     * invalid.
+     */
     <T> Optional<T> required(String key, Function<String, T> parser) {
         Optional<T> value = read(key, Optional.<T>empty(), text -> Optional.of(parser.apply(text)));
         if (value.isEmpty() && find(key).isEmpty()) {
@@ -179,9 +179,7 @@ final class SettingsReader {
         problems.add(new ConfigProblem(location, key, message));
     }
 
-    /**
- * Reports every key that is set but was never read. Call it after reading all settings.
- */
+    /** Reports every key that is set but was never read. Call it after reading all settings. */
     void reportUnknownKeys() {
         fileValues.forEach((key, value) -> {
             if (!knownKeys.contains(key)) {
@@ -196,13 +194,12 @@ final class SettingsReader {
                 .forEach(name ->
                         problems.add(
                                 new ConfigProblem(
-                                        "environment " + name,
-                                        "",
-                                        "matches no setting")));
+                                        "environment " + name, "", "matches no setting")));
         flags.keySet().stream()
                 .sorted()
                 .filter(key -> !knownKeys.contains(key))
-                .forEach(key -> problems.add(new ConfigProblem("flag --set", key, unknownKeyMessage(key))));
+                .forEach(key ->
+                        problems.add(new ConfigProblem("flag --set", key, unknownKeyMessage(key))));
     }
 
     private <T> T read(String key, T defaultValue, Function<String, T> parser) {
@@ -263,8 +260,9 @@ final class SettingsReader {
     }
 
     /**
- * Returns a key's environment variable: {@code PORTOLAN_NODE_DATA_DIR} for {@code node.dataDir}.
- */
+     * Returns a key's environment variable: {@code PORTOLAN_NODE_DATA_DIR} for {@code
+     * node.dataDir}.
+     */
     static String environmentVariable(String key) {
         return ENVIRONMENT_PREFIX
                 + key.replaceAll("([a-z])([A-Z])", "$1_$2")
@@ -276,7 +274,10 @@ final class SettingsReader {
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is not a duration: write a whole number with a unit, such as 500ms, 30s, 5m or 1h");
+                    "\""
+                            + text
+                            + "\" is not a duration: write a whole number with a unit, such as"
+                            + " 500ms, 30s, 5m or 1h");
         }
         long amount = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {
@@ -292,9 +293,7 @@ final class SettingsReader {
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
-/**
- * Returns the Levenshtein distance.
- */
+    /** Returns the Levenshtein distance. */
     private static int editDistance(String a, String b) {
         int[] row = IntStream.rangeClosed(0, b.length()).toArray();
         for (int i = 1; i <= a.length(); i++) {
@@ -303,7 +302,8 @@ final class SettingsReader {
             for (int j = 1; j <= b.length(); j++) {
                 int above = row[j];
                 int substitutionCost = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
-                row[j] = Math.min(Math.min(row[j] + 1, row[j - 1] + 1), diagonal + substitutionCost);
+                row[j] =
+                        Math.min(Math.min(row[j] + 1, row[j - 1] + 1), diagonal + substitutionCost);
                 diagonal = above;
             }
         }

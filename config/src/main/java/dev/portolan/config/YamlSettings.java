@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The parser of the settings file. It flattens YAML into scalars keyed by path, such as {@code control.peers[0].name}, and keeps line numbers for error messages.
+ * The parser of the settings file. It flattens YAML into scalars keyed by path, such as {@code
+ * control.peers[0].name}, and keeps line numbers for error messages.
  */
 final class YamlSettings {
     private final String fileName;
@@ -28,9 +29,7 @@ final class YamlSettings {
         this.problems = problems;
     }
 
-    /**
- * Returns the scalars by path, in file order, and adds syntax errors to {@code problems}.
- */
+    /** Returns the scalars by path, in file order, and adds syntax errors to {@code problems}. */
     static Map<String, SettingValue> flatten(
             String fileName, String yaml, List<ConfigProblem> problems) {
         YamlSettings settings = new YamlSettings(fileName, problems);
@@ -72,7 +71,8 @@ final class YamlSettings {
             case ScalarNode scalar -> put(path, scalar);
             default ->
                     problems.add(
-                            new ConfigProblem(location(node), path, "aliases are not supported here"));
+                            new ConfigProblem(
+                                    location(node), path, "aliases are not supported here"));
         }
     }
 
@@ -83,7 +83,8 @@ final class YamlSettings {
                     entry.getValueNode());
         } else {
             problems.add(
-                    new ConfigProblem(location(entry.getKeyNode()), path, "a key must be a scalar"));
+                    new ConfigProblem(
+                            location(entry.getKeyNode()), path, "a key must be a scalar"));
         }
     }
 
@@ -93,7 +94,9 @@ final class YamlSettings {
         if (earlier != null) {
             problems.add(
                     new ConfigProblem(
-                            location(scalar), path, "is set twice; first at " + earlier.location()));
+                            location(scalar),
+                            path,
+                            "is set twice; first at " + earlier.location()));
         }
     }
 

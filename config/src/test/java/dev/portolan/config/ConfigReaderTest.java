@@ -75,7 +75,9 @@ class ConfigReaderTest {
                                 + " lower-case letters, digits and '-'",
                         "portolan.yaml:4: api.listen: \"here\" is not an address with a port: write"
                                 + " 0.0.0.0:8443, [::1]:8443 or host:8443",
-                        "portolan.yaml:7: members.unreachableAfter: \"5 parsecs\" is not a duration: write a whole number with a unit, such as 500ms, 30s, 5m or 1h",
+                        "portolan.yaml:7: members.unreachableAfter: \"5 parsecs\" is not a"
+                            + " duration: write a whole number with a unit, such as 500ms, 30s, 5m"
+                            + " or 1h",
                         "portolan.yaml:5: api.lisen: is not a setting; did you mean api.listen?");
     }
 
@@ -101,8 +103,12 @@ class ConfigReaderTest {
                                     certificate: a.crt
                                 """))
                 .containsExactly(
-                        "portolan.yaml:3: control.tls.key: is missing: set all of control.tls.certificate, control.tls.key, control.tls.authority, or none to use the certificate authority in api.pki",
-                        "portolan.yaml:3: control.tls.authority: is missing: set all of control.tls.certificate, control.tls.key, control.tls.authority, or none to use the certificate authority in api.pki");
+                        "portolan.yaml:3: control.tls.key: is missing: set all of"
+                            + " control.tls.certificate, control.tls.key, control.tls.authority, or"
+                            + " none to use the certificate authority in api.pki",
+                        "portolan.yaml:3: control.tls.authority: is missing: set all of"
+                            + " control.tls.certificate, control.tls.key, control.tls.authority, or"
+                            + " none to use the certificate authority in api.pki");
     }
 
     @Test
@@ -146,7 +152,8 @@ class ConfigReaderTest {
                 .containsExactly(
                         "settings: node.name: is missing",
                         "portolan.yaml:1: control.peers: must include this node, portolan-1",
-                        "portolan.yaml:1: control.peers: must include a running node to join: {name, address}");
+                        "portolan.yaml:1: control.peers: must include a running node to join:"
+                                + " {name, address}");
         assertThat(readProblems("control: {join: maybe}"))
                 .containsExactly(
                         "portolan.yaml:1: control.join: must be true or false, not \"maybe\"");
@@ -207,7 +214,9 @@ class ConfigReaderTest {
                                                         + " \"x\""),
                         second ->
                                 assertThat(second)
-                                        .startsWith("environment PORTOLAN_NONSENSE: matches no setting"),
+                                        .startsWith(
+                                                "environment PORTOLAN_NONSENSE: matches no"
+                                                        + " setting"),
                         third ->
                                 assertThat(third)
                                         .startsWith("flag --set: dns.zone: is not a setting"));

@@ -6,8 +6,8 @@ import dev.portolan.control.backup.BackupMetadata;
 import dev.portolan.control.disk.DataDirectories;
 import dev.portolan.control.journal.NodeDirectory;
 import dev.portolan.control.log.LogIndex;
-import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RestoredState;
@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 
 /**
  * Restores a backup into the data directory of the first node of a new control cluster.
- * 
- * <p>All other nodes must join that node with empty disks. If each restored a file of its own, their logs could match in index and term while their states differ.
+ *
+ * <p>All other nodes must join that node with empty disks. If each restored a file of its own,
+ * their logs could match in index and term while their states differ.
  */
 public final class BackupRestorer {
     private static final String TEMP_SUFFIX = ".unfinished";
@@ -35,14 +36,17 @@ public final class BackupRestorer {
     private BackupRestorer() {}
 
     /**
- * Creates the data directory ({@link ControlOptions#dataDir}) of a single-node cluster from a backup, atomically and durably.
- * @param directory must be missing or empty
- * @param self the node's name and advertised address
- * @param age the age of the backup, which determines how far the revision jumps; see {@link RestoredState}
- * @param random the source of the new disk ID
- * @return the initial state of the new cluster
- * @throws BackupException if the directory is not empty or cannot be written
- */
+     * Creates the data directory ({@link ControlOptions#dataDir}) of a single-node cluster from a
+     * backup, atomically and durably.
+     *
+     * @param directory must be missing or empty
+     * @param self the node's name and advertised address
+     * @param age the age of the backup, which determines how far the revision jumps; see {@link
+     *     RestoredState}
+     * @param random the source of the new disk ID
+     * @return the initial state of the new cluster
+     * @throws BackupException if the directory is not empty or cannot be written
+     */
     public static FederationState restore(
             Backup backup, Duration age, Path directory, NodeAddress self, RandomGenerator random) {
         Path target = directory.toAbsolutePath();
@@ -58,7 +62,11 @@ public final class BackupRestorer {
         } catch (IOException | UncheckedIOException | IllegalStateException e) {
             cleanUpAfterFailure(tempDirectory, e);
             throw new BackupException(
-                    "cannot create " + directory + " (" + e.getMessage() + "): choose another location",
+                    "cannot create "
+                            + directory
+                            + " ("
+                            + e.getMessage()
+                            + "): choose another location",
                     e);
         }
     }
@@ -70,7 +78,9 @@ public final class BackupRestorer {
         try (Stream<Path> files = Files.list(directory)) {
             if (files.findAny().isPresent()) {
                 throw new BackupException(
-                        directory + " is not empty: a restore starts a new control cluster. If the old cluster is permanently lost, move this directory away");
+                        directory
+                                + " is not empty: a restore starts a new control cluster. If the"
+                                + " old cluster is permanently lost, move this directory away");
             }
         }
     }
@@ -83,7 +93,9 @@ public final class BackupRestorer {
             RandomGenerator random)
             throws IOException {
         LogIndex index = new LogIndex(Math.max(1, metadata.index().value()));
-        byte[] snapshotData = FileSnapshotStore.writeOffline(directory.resolve(FileSnapshotStore.DIRECTORY_NAME), index, state);
+        byte[] snapshotData =
+                FileSnapshotStore.writeOffline(
+                        directory.resolve(FileSnapshotStore.DIRECTORY_NAME), index, state);
         long term = state.term().value();
         try (NodeDirectory node =
                 NodeDirectory.open(

@@ -1,11 +1,11 @@
 package dev.portolan.control;
 
 import dev.portolan.control.log.CommandLog;
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.CommandCodec;
-import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.CommandRequest;
+import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.RequestId;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoreException.Reason;
@@ -23,8 +23,10 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Proposes commands to the log and waits until the local state machine has applied them.
- * 
- * <p>A command with an unknown outcome is retried under the same {@link RequestId}, which the state machine deduplicates. After the timeout it is reported as ambiguous and never sent again. Thread-safe.
+ *
+ * <p>A command with an unknown outcome is retried under the same {@link RequestId}, which the state
+ * machine deduplicates. After the timeout it is reported as ambiguous and never sent again.
+ * Thread-safe.
  */
 final class CommandProposer {
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
@@ -38,8 +40,9 @@ final class CommandProposer {
     private volatile @Nullable Session session;
 
     /**
- * A client session: the name under which requests are deduplicated, and the last sequence number used.
- */
+     * A client session: the name under which requests are deduplicated, and the last sequence
+     * number used.
+     */
     private record Session(String name, AtomicLong sequence) {
         RequestId nextRequestId() {
             return new RequestId(name, sequence.incrementAndGet());
@@ -47,14 +50,15 @@ final class CommandProposer {
     }
 
     /**
- * The result of sending a request.
- * @param definitive true if no earlier attempt of the request can have had a different result
- */
+     * The result of sending a request.
+     *
+     * @param definitive true if no earlier attempt of the request can have had a different result
+     */
     private record Outcome(StoreResult result, boolean definitive) {}
 
     /**
- * @param label a human-readable prefix for this node's session names
- */
+     * @param label a human-readable prefix for this node's session names
+     */
     CommandProposer(CommandLog log, StateMachineReplica replica, String label, Duration timeout) {
         this.log = log;
         this.replica = replica;
@@ -63,9 +67,11 @@ final class CommandProposer {
     }
 
     /**
- * Commits a command and returns the state machine's result.
- * @throws StoreException if no result arrives in time; with {@code AMBIGUOUS} if the command may have been applied or may still be
- */
+     * Commits a command and returns the state machine's result.
+     *
+     * @throws StoreException if no result arrives in time; with {@code AMBIGUOUS} if the command
+     *     may have been applied or may still be
+     */
     StoreResult propose(StoreCommand command) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
@@ -77,14 +83,20 @@ final class CommandProposer {
                     if (!outcome.definitive()) {
                         throw new StoreException(
                                 Reason.AMBIGUOUS,
-                                "request " + id + " is outside the deduplication window and may already have been applied");
+                                "request "
+                                        + id
+                                        + " is outside the deduplication window and may already"
+                                        + " have been applied");
                     }
                     dropIfExpired(current);
                 }
                 case StoreResult.LevelTooLow unsupported ->
                         throw new StoreException(
                                 Reason.UNAVAILABLE,
-                                "the control cluster is at feature level " + replica.state().level() + ", but the command requires level " + unsupported.requiredLevel());
+                                "the control cluster is at feature level "
+                                        + replica.state().level()
+                                        + ", but the command requires level "
+                                        + unsupported.requiredLevel());
                 case StoreResult result -> {
                     return result;
                 }
@@ -92,9 +104,7 @@ final class CommandProposer {
         }
     }
 
-    /**
- * Returns this node's session, opening one if necessary.
- */
+    /** Returns this node's session, opening one if necessary. */
     private Session currentSession(long deadlineNanos) {
         Session existing = session;
         if (existing != null) {
@@ -118,16 +128,23 @@ final class CommandProposer {
         if (!replica.state().level().includes(FeatureLevel.CLIENT_SESSIONS)) {
             return new Session(uniqueName, new AtomicLong());
         }
-        StoreResult result = send(new RequestId(uniqueName, 1), new StoreCommand.OpenSession(label), deadlineNanos).result();
+        StoreResult result =
+                send(
+                                new RequestId(uniqueName, 1),
+                                new StoreCommand.OpenSession(label),
+                                deadlineNanos)
+                        .result();
         if (result instanceof StoreResult.SessionOpened opened) {
             return new Session(opened.client(), new AtomicLong());
         }
-        throw new StoreException(Reason.UNAVAILABLE, "cannot open a client session: unexpected result " + result);
+        throw new StoreException(
+                Reason.UNAVAILABLE, "cannot open a client session: unexpected result " + result);
     }
 
     /**
- * Drops the session if the state machine has evicted it, so that the next request opens a new one.
- */
+     * Drops the session if the state machine has evicted it, so that the next request opens a new
+     * one.
+     */
     private void dropIfExpired(Session expired) {
         if (replica.state().hasSession(expired.name())) {
             return;
@@ -152,20 +169,27 @@ final class CommandProposer {
         }
     }
 
-    private Outcome send(byte[] bytes, CompletableFuture<StateMachineReplica.Completion> completion, long deadlineNanos) {
+    private Outcome send(
+            byte[] bytes,
+            CompletableFuture<StateMachineReplica.Completion> completion,
+            long deadlineNanos) {
         boolean mayHaveCommitted = false;
         while (true) {
             try {
-                log.propose(bytes, Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
+                log.propose(
+                        bytes, Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
                 return outcome(
-                        completion.get(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS),
+                        completion.get(
+                                Math.max(0, deadlineNanos - System.nanoTime()),
+                                TimeUnit.NANOSECONDS),
                         mayHaveCommitted);
             } catch (StoreException e) {
                 if (completion.isDone()) {
                     return outcome(completion.join(), mayHaveCommitted);
                 }
                 mayHaveCommitted |= e.reason() == Reason.AMBIGUOUS;
-                if (e.reason() != Reason.AMBIGUOUS || System.nanoTime() > deadlineNanos - RETRY_DELAY.toNanos()) {
+                if (e.reason() != Reason.AMBIGUOUS
+                        || System.nanoTime() > deadlineNanos - RETRY_DELAY.toNanos()) {
                     throw mayHaveCommitted && e.reason() != Reason.AMBIGUOUS
                             ? new StoreException(
                                     Reason.AMBIGUOUS, String.valueOf(e.getMessage()), e)
@@ -174,7 +198,9 @@ final class CommandProposer {
                 sleepBeforeRetry(e);
             } catch (TimeoutException e) {
                 throw new StoreException(
-                        Reason.AMBIGUOUS, "timed out waiting for the command to be applied on this node", e);
+                        Reason.AMBIGUOUS,
+                        "timed out waiting for the command to be applied on this node",
+                        e);
             } catch (ExecutionException e) {
                 throw new IllegalStateException("the result future failed unexpectedly", e);
             } catch (InterruptedException e) {
@@ -185,7 +211,8 @@ final class CommandProposer {
         }
     }
 
-    private static Outcome outcome(StateMachineReplica.Completion completion, boolean mayHaveCommitted) {
+    private static Outcome outcome(
+            StateMachineReplica.Completion completion, boolean mayHaveCommitted) {
         return new Outcome(completion.result(), completion.appliedLocally() && !mayHaveCommitted);
     }
 

@@ -10,14 +10,14 @@ import dev.portolan.control.encryption.SecretCipher;
 import dev.portolan.control.log.DurableLog;
 import dev.portolan.control.log.LeadershipNotifier;
 import dev.portolan.control.log.LogIndex;
+import dev.portolan.control.log.RaftAdmin;
 import dev.portolan.control.log.RaftCommandLog;
 import dev.portolan.control.log.RaftOptions;
-import dev.portolan.control.log.RaftAdmin;
 import dev.portolan.control.raft.RaftTiming;
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
@@ -47,7 +47,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * One node of the control cluster. Runs the command log and the state machine, and exposes them through the ports of the model. Acknowledged writes survive a crash of all nodes. Thread-safe.
+ * One node of the control cluster. Runs the command log and the state machine, and exposes them
+ * through the ports of the model. Acknowledged writes survive a crash of all nodes. Thread-safe.
  */
 public final class ControlNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlNode.class);
@@ -68,12 +69,15 @@ public final class ControlNode implements AutoCloseable {
     private final ControlCluster cluster;
     private final LeadershipNotifier leadership = new LeadershipNotifier();
 
-    private ControlNode(ControlOptions options, Function<StateMachineReplica, DurableLog> logFactory) {
+    private ControlNode(
+            ControlOptions options, Function<StateMachineReplica, DurableLog> logFactory) {
         this.options = options;
         this.cipher = new SecretCipher(options.keyFile());
         this.localState = new LocalState(FederationState.empty());
         this.snapshots =
-                new FileSnapshotStore(options.dataDir().resolve(FileSnapshotStore.DIRECTORY_NAME), SNAPSHOT_FETCH_TIMEOUT);
+                new FileSnapshotStore(
+                        options.dataDir().resolve(FileSnapshotStore.DIRECTORY_NAME),
+                        SNAPSHOT_FETCH_TIMEOUT);
         StateMachineReplica replica = new StateMachineReplica(localState, snapshots);
         this.log = logFactory.apply(replica);
         this.cluster =
@@ -115,20 +119,25 @@ public final class ControlNode implements AutoCloseable {
     }
 
     /**
- * Starts a node. Connecting to peers and electing a leader happen in the background; see {@link #awaitReady}.
- * @param fatalHandler called if continuing could lose or corrupt data; must end the process
- * @throws IllegalStateException if the data directory is in use, damaged or belongs to other peers
- * @throws java.io.UncheckedIOException if the directory or the port cannot be used
- */
+     * Starts a node. Connecting to peers and electing a leader happen in the background; see {@link
+     * #awaitReady}.
+     *
+     * @param fatalHandler called if continuing could lose or corrupt data; must end the process
+     * @throws IllegalStateException if the data directory is in use, damaged or belongs to other
+     *     peers
+     * @throws java.io.UncheckedIOException if the directory or the port cannot be used
+     */
     public static ControlNode start(ControlOptions options, FatalHandler fatalHandler) {
         return new ControlNode(
                 options,
                 replica ->
                         switch (options.engine()) {
                             case PORTOLAN ->
-                                    RaftCommandLog.start(raftOptions(options), replica, fatalHandler);
+                                    RaftCommandLog.start(
+                                            raftOptions(options), replica, fatalHandler);
                             case ATOMIX ->
-                                    AtomixCommandLog.start(atomixOptions(options), replica, fatalHandler);
+                                    AtomixCommandLog.start(
+                                            atomixOptions(options), replica, fatalHandler);
                         });
     }
 
@@ -155,17 +164,16 @@ public final class ControlNode implements AutoCloseable {
                 options.credentials());
     }
 
-    /**
- * Starts a node that logs a fatal error and then halts the JVM.
- */
+    /** Starts a node that logs a fatal error and then halts the JVM. */
     public static ControlNode start(ControlOptions options) {
         return start(options, ControlNode::halt);
     }
 
     /**
- * Waits until this node has reached a leader and applied every write acknowledged so far.
- * @throws StoreException on timeout
- */
+     * Waits until this node has reached a leader and applied every write acknowledged so far.
+     *
+     * @throws StoreException on timeout
+     */
     public void awaitReady(Duration timeout) {
         LogIndex index = log.readIndex(timeout);
         LOG.info(
@@ -176,10 +184,11 @@ public final class ControlNode implements AutoCloseable {
     }
 
     /**
- * Waits until this node has reloaded its state from its own disk.
- * @return true if there is state to serve before a leader is reached
- * @throws StoreException on timeout
- */
+     * Waits until this node has reloaded its state from its own disk.
+     *
+     * @return true if there is state to serve before a leader is reached
+     * @throws StoreException on timeout
+     */
     public boolean awaitLocalRecovery(Duration timeout) {
         try {
             LogIndex index = log.whenReplayed().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -188,10 +197,13 @@ public final class ControlNode implements AutoCloseable {
             return revision.isAfter(Revision.ZERO);
         } catch (ExecutionException | TimeoutException e) {
             throw new StoreException(
-                    Reason.UNAVAILABLE, "cannot load this node's state from disk within the timeout", e);
+                    Reason.UNAVAILABLE,
+                    "cannot load this node's state from disk within the timeout",
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(Reason.CLOSED, "interrupted while loading the state from disk", e);
+            throw new StoreException(
+                    Reason.CLOSED, "interrupted while loading the state from disk", e);
         }
     }
 
@@ -204,9 +216,7 @@ public final class ControlNode implements AutoCloseable {
         cipher.requireReadable(state().list(ResourceType.SECRETS, Namespace.NONE));
     }
 
-    /**
- * Returns the object store, which decrypts Secrets. {@link #state} holds them encrypted.
- */
+    /** Returns the object store, which decrypts Secrets. {@link #state} holds them encrypted. */
     public ResourceStore store() {
         return store;
     }
@@ -223,16 +233,15 @@ public final class ControlNode implements AutoCloseable {
         return coordinator;
     }
 
-    /**
- * Returns the interface for listing, adding and removing control nodes.
- */
+    /** Returns the interface for listing, adding and removing control nodes. */
     public ControlCluster cluster() {
         return cluster;
     }
 
     /**
- * Returns this node's leadership, which starts only after its {@code BeginTerm} command is committed.
- */
+     * Returns this node's leadership, which starts only after its {@code BeginTerm} command is
+     * committed.
+     */
     public Leadership leadership() {
         return leadership;
     }
@@ -253,39 +262,40 @@ public final class ControlNode implements AutoCloseable {
         return options;
     }
 
-    /**
- * Returns the latest locally applied state, which may lag behind the leader's.
- */
+    /** Returns the latest locally applied state, which may lag behind the leader's. */
     public FederationState state() {
         return localState.state();
     }
 
     /**
- * Takes a snapshot and compacts the log in the background. Compaction also runs automatically as the log grows.
- */
+     * Takes a snapshot and compacts the log in the background. Compaction also runs automatically
+     * as the log grows.
+     */
     public void compact() {
         log.compact();
     }
 
-    /**
- * Returns the number of journal fsyncs since this node started.
- */
+    /** Returns the number of journal fsyncs since this node started. */
     public long fsyncCount() {
         return log.syncCount();
     }
 
     /**
- * Transfers leadership to another node if this node leads. Call before shutdown, so that the other nodes do not wait for an election timeout.
- */
+     * Transfers leadership to another node if this node leads. Call before shutdown, so that the
+     * other nodes do not wait for an election timeout.
+     */
     public void transferLeadership() {
         if (leadership.leaderTerm().isPresent()) {
-            LOG.info("node={} retired={}", options.nodeId(), cluster.transferLeadership(Optional.empty()));
+            LOG.info(
+                    "node={} retired={}",
+                    options.nodeId(),
+                    cluster.transferLeadership(Optional.empty()));
         }
     }
 
     /**
- * Stops the node without notifying its peers, as a crash would. Acknowledged writes are kept.
- */
+     * Stops the node without notifying its peers, as a crash would. Acknowledged writes are kept.
+     */
     @Override
     public void close() {
         leadership.close();
@@ -298,8 +308,9 @@ public final class ControlNode implements AutoCloseable {
     }
 
     /**
- * Handles a leadership change. A newly elected leader commits its term, which fences earlier leaders, before its controllers may act.
- */
+     * Handles a leadership change. A newly elected leader commits its term, which fences earlier
+     * leaders, before its controllers may act.
+     */
     private synchronized void beginTerm() {
         Optional<Term> electedTerm = log.leadership().leaderTerm();
         leadership.set(Optional.empty());
@@ -332,8 +343,8 @@ public final class ControlNode implements AutoCloseable {
     }
 
     /**
- * Replicates this node's configured retention limits if they differ from those in the state.
- */
+     * Replicates this node's configured retention limits if they differ from those in the state.
+     */
     private void proposeLimits() {
         RetentionLimits limits = options.limits();
         if (!localState.state().limits().equals(limits)) {

@@ -14,18 +14,22 @@ import java.util.function.Consumer;
 
 /**
  * The settings of one control node.
+ *
  * @param cluster the name of the control cluster; nodes of other clusters are rejected
  * @param nodeId this node's name, which must be among the peers
  * @param peers all nodes: one, three or five
  * @param dataDir this node's directory on durable storage
- * @param electionTimeout the time without contact with the leader after which a node starts an election
+ * @param electionTimeout the time without contact with the leader after which a node starts an
+ *     election
  * @param heartbeat the leader's heartbeat interval; at most half the election timeout
  * @param writeTimeout the time allowed for a write to be committed and applied locally
  * @param readTimeout the time allowed for a linearizable read to obtain a read index
  * @param limits the retention limits; the leader's apply to all nodes
  * @param clock the source of timestamps
- * @param credentials this node's certificate for mutual TLS, required if there are other nodes; see {@link dev.portolan.control.peer.PeerIdentity}
- * @param join true if a node without data waits to be added to a running cluster instead of bootstrapping one; {@code peers} then lists the nodes it may contact
+ * @param credentials this node's certificate for mutual TLS, required if there are other nodes; see
+ *     {@link dev.portolan.control.peer.PeerIdentity}
+ * @param join true if a node without data waits to be added to a running cluster instead of
+ *     bootstrapping one; {@code peers} then lists the nodes it may contact
  * @param engine the log implementation, which must be the same on all nodes
  * @param routes addresses to dial instead of the peers' advertised ones, for example behind NAT
  * @param keyFile the keyset that encrypts Secrets; it may appear and change while the node runs
@@ -53,9 +57,7 @@ public record ControlOptions(
         routes = List.copyOf(routes);
     }
 
-    /**
- * Returns options with defaults for all other settings.
- */
+    /** Returns options with defaults for all other settings. */
     public static ControlOptions of(
             String cluster,
             NodeName nodeId,

@@ -1,11 +1,11 @@
 package dev.portolan.control;
 
 import dev.portolan.control.log.RaftAdmin;
-import dev.portolan.control.membership.MembershipResponse;
 import dev.portolan.control.membership.ClusterViews;
-import dev.portolan.control.membership.MembershipRules;
-import dev.portolan.control.membership.MembershipRequest;
 import dev.portolan.control.membership.MembershipDecision;
+import dev.portolan.control.membership.MembershipRequest;
+import dev.portolan.control.membership.MembershipResponse;
+import dev.portolan.control.membership.MembershipRules;
 import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.model.control.ControlCluster;
@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Membership administration for a log engine that supports online changes. Any node accepts a request and forwards it to the leader, which validates it with {@link MembershipRules}.
+ * Membership administration for a log engine that supports online changes. Any node accepts a
+ * request and forwards it to the leader, which validates it with {@link MembershipRules}.
  */
 final class DynamicControlCluster implements ControlCluster {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicControlCluster.class);
@@ -33,26 +34,36 @@ final class DynamicControlCluster implements ControlCluster {
     private final Duration changeTimeout;
 
     /**
- * @param electionTimeout the time without contact after which a node counts as unavailable
- * @param changeTimeout the time allowed for one membership change
- */
+     * @param electionTimeout the time without contact after which a node counts as unavailable
+     * @param changeTimeout the time allowed for one membership change
+     */
     DynamicControlCluster(RaftAdmin log, Duration electionTimeout, Duration changeTimeout) {
         this.log = log;
         this.electionTimeout = electionTimeout;
         this.changeTimeout = changeTimeout;
-        log.setRequestHandler(request -> MembershipResponse.CODEC.encode(handleAsLeader(MembershipRequest.CODEC.decode(request))));
+        log.setRequestHandler(request ->
+                MembershipResponse.CODEC.encode(
+                        handleAsLeader(MembershipRequest.CODEC.decode(request))));
     }
 
     /**
- * Records a changed address of this node in the membership, if it is the leader and the only node.
- */
+     * Records a changed address of this node in the membership, if it is the leader and the only
+     * node.
+     */
     void updateSelfAddress(NodeAddress address) {
         if (MembershipRules.updateSingleNodeAddress(log.status(), address).isPresent()) {
             boolean moved =
                     log.changeMembership(
-                            current -> MembershipRules.updateSingleNodeAddress(current, address).orElse(current.membership()),
+                            current ->
+                                    MembershipRules.updateSingleNodeAddress(current, address)
+                                            .orElse(current.membership()),
                             changeTimeout);
-            LOG.info("node={} address={}:{} moved={}", address.node(), address.host(), address.port(), moved);
+            LOG.info(
+                    "node={} address={}:{} moved={}",
+                    address.node(),
+                    address.host(),
+                    address.port(),
+                    moved);
         }
     }
 
@@ -62,7 +73,8 @@ final class DynamicControlCluster implements ControlCluster {
         if (localStatus.role() == RaftStatus.Role.LEADER) {
             return ClusterViews.of(localStatus);
         }
-        return sendToLeader(new MembershipRequest.ListNodes(), electionTimeout).orElse(null) instanceof MembershipResponse.NodeList viewResponse
+        return sendToLeader(new MembershipRequest.ListNodes(), electionTimeout).orElse(null)
+                        instanceof MembershipResponse.NodeList viewResponse
                 ? viewResponse.view()
                 : ClusterViews.of(localStatus);
     }
@@ -83,8 +95,9 @@ final class DynamicControlCluster implements ControlCluster {
     }
 
     /**
- * Sends a change to the leader. Retries until the timeout while there is no leader or the leader is busy.
- */
+     * Sends a change to the leader. Retries until the timeout while there is no leader or the
+     * leader is busy.
+     */
     private Outcome submitChange(MembershipRequest change) {
         long deadlineNanos = System.nanoTime() + changeTimeout.toNanos();
         Optional<Outcome> lastRefusal = Optional.empty();
@@ -114,20 +127,24 @@ final class DynamicControlCluster implements ControlCluster {
     }
 
     /**
- * Returns true if the refusal of a retry shows that an earlier attempt, whose response was lost, succeeded.
- */
+     * Returns true if the refusal of a retry shows that an earlier attempt, whose response was
+     * lost, succeeded.
+     */
     private static boolean isAlreadyApplied(MembershipRequest change, Outcome outcome) {
         return outcome instanceof Refused refused
-                && ((change instanceof MembershipRequest.Add && refused.reason() == Refused.Reason.EXISTS)
+                && ((change instanceof MembershipRequest.Add
+                                && refused.reason() == Refused.Reason.EXISTS)
                         || (change instanceof MembershipRequest.Remove
                                 && refused.reason() == Refused.Reason.UNKNOWN));
     }
 
     /**
- * Returns the leader's response, or empty if none arrived. The request may have taken effect in either case.
- */
+     * Returns the leader's response, or empty if none arrived. The request may have taken effect in
+     * either case.
+     */
     private Optional<MembershipResponse> sendToLeader(MembershipRequest request, Duration timeout) {
-        return log.forwardToLeader(MembershipRequest.CODEC.encode(request), timeout).map(MembershipResponse.CODEC::decode);
+        return log.forwardToLeader(MembershipRequest.CODEC.encode(request), timeout)
+                .map(MembershipResponse.CODEC::decode);
     }
 
     private MembershipResponse handleAsLeader(MembershipRequest request) {
@@ -136,9 +153,11 @@ final class DynamicControlCluster implements ControlCluster {
             return new MembershipResponse.NotLeader();
         }
         return switch (request) {
-            case MembershipRequest.ListNodes viewRequest -> new MembershipResponse.NodeList(ClusterViews.of(status));
+            case MembershipRequest.ListNodes viewRequest ->
+                    new MembershipResponse.NodeList(ClusterViews.of(status));
             case MembershipRequest.Add add ->
-                    changeMembership(add.node().node(), current -> MembershipRules.add(current, add.node()));
+                    changeMembership(
+                            add.node().node(), current -> MembershipRules.add(current, add.node()));
             case MembershipRequest.Remove remove -> remove(remove, status);
             case MembershipRequest.Transfer transfer -> transfer(status, transfer.to());
         };
@@ -146,26 +165,31 @@ final class DynamicControlCluster implements ControlCluster {
 
     private MembershipResponse remove(MembershipRequest.Remove remove, RaftStatus status) {
         Function<RaftStatus, MembershipDecision<RaftMembership>> rule =
-                current -> MembershipRules.remove(current, remove.node(), remove.force(), electionTimeout);
+                current ->
+                        MembershipRules.remove(
+                                current, remove.node(), remove.force(), electionTimeout);
         if (status.self().value().equals(remove.node().value())
                 && rule.apply(status) instanceof MembershipDecision.Allowed<RaftMembership>) {
             // A leader does not remove itself. It transfers leadership, and the retry reaches its
             // successor.
             MembershipResponse transferResponse = transfer(status, Optional.empty());
-            return transferResponse instanceof MembershipResponse.ChangeResult completed && completed.outcome() instanceof Done
+            return transferResponse instanceof MembershipResponse.ChangeResult completed
+                            && completed.outcome() instanceof Done
                     ? new MembershipResponse.NotLeader()
                     : transferResponse;
         }
         return changeMembership(remove.node(), rule);
     }
 
-    private MembershipResponse changeMembership(NodeName node, Function<RaftStatus, MembershipDecision<RaftMembership>> rule) {
+    private MembershipResponse changeMembership(
+            NodeName node, Function<RaftStatus, MembershipDecision<RaftMembership>> rule) {
         try {
             boolean changed =
                     log.changeMembership(
                             current ->
                                     switch (rule.apply(current)) {
-                                        case MembershipDecision.Allowed<RaftMembership> allowed -> allowed.value();
+                                        case MembershipDecision.Allowed<RaftMembership> allowed ->
+                                                allowed.value();
                                         case MembershipDecision.Denied<RaftMembership> denied ->
                                                 throw new DeniedException(denied.refusal());
                                     },
@@ -182,7 +206,8 @@ final class DynamicControlCluster implements ControlCluster {
 
     private MembershipResponse transfer(RaftStatus status, Optional<NodeName> target) {
         return switch (MembershipRules.chooseTransferee(status, target, electionTimeout)) {
-            case MembershipDecision.Denied<NodeName> denied -> new MembershipResponse.ChangeResult(denied.refusal());
+            case MembershipDecision.Denied<NodeName> denied ->
+                    new MembershipResponse.ChangeResult(denied.refusal());
             case MembershipDecision.Allowed<NodeName> allowed -> {
                 NodeName successor = allowed.value();
                 yield successor.equals(status.self()) || transferAndAwait(successor)
@@ -193,8 +218,8 @@ final class DynamicControlCluster implements ControlCluster {
     }
 
     /**
- * Transfers leadership, and returns true if the successor leads within two election timeouts.
- */
+     * Transfers leadership, and returns true if the successor leads within two election timeouts.
+     */
     private boolean transferAndAwait(NodeName successor) {
         long deadlineNanos = System.nanoTime() + electionTimeout.multipliedBy(2).toNanos();
         if (!log.transferLeadership(successor)) {
@@ -219,9 +244,7 @@ final class DynamicControlCluster implements ControlCluster {
         }
     }
 
-    /**
- * Passes a refusal from the Raft thread to the caller.
- */
+    /** Passes a refusal from the Raft thread to the caller. */
     private static final class DeniedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

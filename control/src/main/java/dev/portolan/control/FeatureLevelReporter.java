@@ -1,8 +1,8 @@
 package dev.portolan.control;
 
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.model.resource.StoreException;
 
 import org.slf4j.Logger;
@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A startup task that reports the highest {@link FeatureLevel} this node supports. The last node to report raises the cluster's level to the lowest one reported, which completes a rolling upgrade.
+ * A startup task that reports the highest {@link FeatureLevel} this node supports. The last node to
+ * report raises the cluster's level to the lowest one reported, which completes a rolling upgrade.
  */
 final class FeatureLevelReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelReporter.class);
@@ -28,9 +29,9 @@ final class FeatureLevelReporter implements AutoCloseable {
     private final Thread thread = Thread.ofVirtual().name("feature-level").unstarted(this::run);
 
     /**
- * @param nodes supplies the names of all control nodes
- * @param supportedLevel the highest level that this version supports
- */
+     * @param nodes supplies the names of all control nodes
+     * @param supportedLevel the highest level that this version supports
+     */
     FeatureLevelReporter(
             CommandProposer proposer,
             Supplier<FederationState> state,
@@ -44,9 +45,7 @@ final class FeatureLevelReporter implements AutoCloseable {
         this.supportedLevel = supportedLevel;
     }
 
-    /**
- * Starts reporting in the background, retrying until the report is committed.
- */
+    /** Starts reporting in the background, retrying until the report is committed. */
     void start() {
         thread.start();
     }
@@ -57,8 +56,9 @@ final class FeatureLevelReporter implements AutoCloseable {
     }
 
     /**
- * Returns the next command to propose: first this node's report, then a raise of the level if possible. Returns empty when done.
- */
+     * Returns the next command to propose: first this node's report, then a raise of the level if
+     * possible. Returns empty when done.
+     */
     Optional<StoreCommand> nextCommand() {
         FederationState current = state.get();
         if (!current.reportedLevel(self).equals(Optional.of(supportedLevel))) {
@@ -69,7 +69,8 @@ final class FeatureLevelReporter implements AutoCloseable {
                 nodeNames.stream().flatMap(node -> current.reportedLevel(node).stream()).toList();
         return reports.stream()
                 .min(FeatureLevel::compareTo)
-                .filter(lowest -> reports.size() == nodeNames.size() && !current.level().includes(lowest))
+                .filter(lowest ->
+                        reports.size() == nodeNames.size() && !current.level().includes(lowest))
                 .map(lowest -> new StoreCommand.RaiseLevel(lowest, nodeNames));
     }
 

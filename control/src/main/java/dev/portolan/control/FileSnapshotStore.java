@@ -4,9 +4,9 @@ import dev.portolan.control.log.LogIndex;
 import dev.portolan.control.log.StateMachinePeers;
 import dev.portolan.control.snapshot.BackgroundSnapshotWriter;
 import dev.portolan.control.snapshot.SnapshotClient;
+import dev.portolan.control.snapshot.SnapshotDirectory;
 import dev.portolan.control.snapshot.SnapshotException;
 import dev.portolan.control.snapshot.SnapshotFetcher;
-import dev.portolan.control.snapshot.SnapshotDirectory;
 import dev.portolan.control.snapshot.SnapshotServer;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.SnapshotCodec;
@@ -23,19 +23,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Snapshot storage in files in the node's data directory. The Raft snapshot holds only the log index that identifies a file. A node that lacks the file downloads it, or a later one, from its peers.
+ * Snapshot storage in files in the node's data directory. The Raft snapshot holds only the log
+ * index that identifies a file. A node that lacks the file downloads it, or a later one, from its
+ * peers.
  */
 final class FileSnapshotStore implements StateSnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
 
-    /**
- * The subdirectory of the data directory that holds the files.
- */
+    /** The subdirectory of the data directory that holds the files. */
     static final String DIRECTORY_NAME = "snapshots";
 
     /**
- * The first byte of a file reference. Differs from every format byte of {@link SnapshotCodec}, because older logs store the encoded state inline.
- */
+     * The first byte of a file reference. Differs from every format byte of {@link SnapshotCodec},
+     * because older logs store the encoded state inline.
+     */
     private static final byte FILE_REFERENCE_TAG = 'F';
 
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(10);
@@ -51,8 +52,8 @@ final class FileSnapshotStore implements StateSnapshotStore {
             SnapshotDirectory files, BackgroundSnapshotWriter background, SnapshotServer server) {}
 
     /**
- * @param fetchTimeout the time allowed for finding a peer that can supply a missing file
- */
+     * @param fetchTimeout the time allowed for finding a peer that can supply a missing file
+     */
     FileSnapshotStore(Path directory, Duration fetchTimeout) {
         this.directory = directory;
         this.fetchTimeout = fetchTimeout;
@@ -65,15 +66,20 @@ final class FileSnapshotStore implements StateSnapshotStore {
     }
 
     /**
- * Writes a snapshot durably into the directory of a stopped node, and returns the same file reference as {@link #take}.
- */
+     * Writes a snapshot durably into the directory of a stopped node, and returns the same file
+     * reference as {@link #take}.
+     */
     static byte[] writeOffline(Path directory, LogIndex index, FederationState state) {
-        SnapshotDirectory.open(directory).write(index, target -> SnapshotCodec.write(state, target));
+        SnapshotDirectory.open(directory)
+                .write(index, target -> SnapshotCodec.write(state, target));
         return fileReference(index);
     }
 
     private static byte[] fileReference(LogIndex index) {
-        return ByteBuffer.allocate(1 + Long.BYTES).put(FILE_REFERENCE_TAG).putLong(index.value()).array();
+        return ByteBuffer.allocate(1 + Long.BYTES)
+                .put(FILE_REFERENCE_TAG)
+                .putLong(index.value())
+                .array();
     }
 
     @Override
@@ -89,14 +95,17 @@ final class FileSnapshotStore implements StateSnapshotStore {
         }
         SnapshotDirectory files = components().files();
         LogIndex availableIndex =
-                files.indexes().contains(fileIndex.get()) ? fileIndex.get() : fetch(fileIndex.get(), files);
+                files.indexes().contains(fileIndex.get())
+                        ? fileIndex.get()
+                        : fetch(fileIndex.get(), files);
         return read(files, availableIndex);
     }
 
     /**
- * Reads a snapshot of a stopped node. Unlike {@link #restore}, never contacts peers.
- * @throws SnapshotException if the file is damaged or missing
- */
+     * Reads a snapshot of a stopped node. Unlike {@link #restore}, never contacts peers.
+     *
+     * @throws SnapshotException if the file is damaged or missing
+     */
     static LoadedSnapshot readOffline(Path directory, LogIndex index, byte[] snapshotData) {
         return referencedIndex(snapshotData)
                 .map(fileIndex -> read(SnapshotDirectory.open(directory), fileIndex))
@@ -107,9 +116,7 @@ final class FileSnapshotStore implements StateSnapshotStore {
         return new LoadedSnapshot(index, files.read(index, SnapshotCodec::read));
     }
 
-    /**
- * Returns the index of the referenced file, or empty if the data holds the state inline.
- */
+    /** Returns the index of the referenced file, or empty if the data holds the state inline. */
     private static Optional<LogIndex> referencedIndex(byte[] snapshotData) {
         return snapshotData.length == 0 || snapshotData[0] != FILE_REFERENCE_TAG
                 ? Optional.empty()
@@ -136,14 +143,14 @@ final class FileSnapshotStore implements StateSnapshotStore {
     private synchronized Components components() {
         if (components == null) {
             SnapshotDirectory files = SnapshotDirectory.open(directory);
-            components = new Components(files, new BackgroundSnapshotWriter(files), new SnapshotServer(files));
+            components =
+                    new Components(
+                            files, new BackgroundSnapshotWriter(files), new SnapshotServer(files));
         }
         return components;
     }
 
-    /**
- * Tries each peer in turn until a download succeeds or the timeout expires.
- */
+    /** Tries each peer in turn until a download succeeds or the timeout expires. */
     private LogIndex fetch(LogIndex minIndex, SnapshotDirectory files) {
         long deadlineNanos = System.nanoTime() + fetchTimeout.toNanos();
         while (System.nanoTime() < deadlineNanos) {
@@ -156,7 +163,15 @@ final class FileSnapshotStore implements StateSnapshotStore {
             sleepBeforeRetry();
         }
         throw new SnapshotException(
-                "the snapshot at index " + minIndex.value() + " is missing from " + directory + " and could not be fetched from " + peers.nodes() + " within " + fetchTimeout.toSeconds() + " s: start the other nodes, then restart this one");
+                "the snapshot at index "
+                        + minIndex.value()
+                        + " is missing from "
+                        + directory
+                        + " and could not be fetched from "
+                        + peers.nodes()
+                        + " within "
+                        + fetchTimeout.toSeconds()
+                        + " s: start the other nodes, then restart this one");
     }
 
     private Optional<LogIndex> fetch(LogIndex minIndex, SnapshotDirectory files, NodeName node) {

@@ -1,8 +1,8 @@
 package dev.portolan.control;
 
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.resource.StoreException;
@@ -11,12 +11,12 @@ import dev.portolan.model.resource.StoreException.Reason;
 import java.time.Duration;
 
 /**
- * A store that runs the state machine in memory, without a log or persistence. Used by simulated member clusters and tests. A write is visible at every read level as soon as it returns. Thread-safe.
+ * A store that runs the state machine in memory, without a log or persistence. Used by simulated
+ * member clusters and tests. A write is visible at every read level as soon as it returns.
+ * Thread-safe.
  */
 public final class InMemoryStore extends VersionedStore implements AutoCloseable {
-    /**
- * The default number of changes retained for watches and reads at past revisions.
- */
+    /** The default number of changes retained for watches and reads at past revisions. */
     public static final int DEFAULT_HISTORY_LIMIT = 10_000;
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
@@ -28,10 +28,13 @@ public final class InMemoryStore extends VersionedStore implements AutoCloseable
     }
 
     /**
- * @param historyLimit the number of changes retained for watches and reads at past revisions
- */
+     * @param historyLimit the number of changes retained for watches and reads at past revisions
+     */
     public InMemoryStore(int historyLimit) {
-        this(new LocalState(FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(historyLimit))));
+        this(
+                new LocalState(
+                        FederationState.empty(
+                                RetentionLimits.INITIAL.withHistoryChanges(historyLimit))));
     }
 
     private InMemoryStore(LocalState localState) {
@@ -47,18 +50,14 @@ public final class InMemoryStore extends VersionedStore implements AutoCloseable
         return localState.advance(state -> state.apply(command)).result();
     }
 
-    /**
- * Does nothing: the only replica is always up to date.
- */
+    /** Does nothing: the only replica is always up to date. */
     @Override
     void awaitReadIndex() {}
 
     @Override
     void requireInitialized() {}
 
-    /**
- * Closes all watches and rejects further writes.
- */
+    /** Closes all watches and rejects further writes. */
     @Override
     public void close() {
         localState.close();

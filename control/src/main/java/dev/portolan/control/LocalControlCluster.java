@@ -20,7 +20,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * A control cluster of one, three or five nodes that runs in one process on loopback ports. Used by the demo and by tests.
+ * A control cluster of one, three or five nodes that runs in one process on loopback ports. Used by
+ * the demo and by tests.
  */
 public final class LocalControlCluster implements AutoCloseable {
     private final Path directory;
@@ -44,17 +45,19 @@ public final class LocalControlCluster implements AutoCloseable {
     }
 
     /**
- * Starts all nodes without waiting for an election; see {@link #awaitReady}.
- * @param directory the parent of the nodes' data directories
- * @param customizeOptions adjusts each node's default options
- */
+     * Starts all nodes without waiting for an election; see {@link #awaitReady}.
+     *
+     * @param directory the parent of the nodes' data directories
+     * @param customizeOptions adjusts each node's default options
+     */
     public static LocalControlCluster start(
             int size,
             Path directory,
             InstantSource clock,
             FatalHandler fatalHandler,
             UnaryOperator<ControlOptions> customizeOptions) {
-        LocalControlCluster cluster = new LocalControlCluster(size, directory, clock, fatalHandler, customizeOptions);
+        LocalControlCluster cluster =
+                new LocalControlCluster(size, directory, clock, fatalHandler, customizeOptions);
         try {
             cluster.peers.forEach(peer -> cluster.start(peer.node()));
             return cluster;
@@ -64,27 +67,23 @@ public final class LocalControlCluster implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the running nodes, sorted by name.
- */
+    /** Returns the running nodes, sorted by name. */
     public synchronized List<ControlNode> nodes() {
         return List.copyOf(running.values());
     }
 
     public Optional<ControlNode> leader() {
-        return nodes().stream().filter(node -> node.leadership().leaderTerm().isPresent()).findFirst();
+        return nodes().stream()
+                .filter(node -> node.leadership().leaderTerm().isPresent())
+                .findFirst();
     }
 
-    /**
- * Waits until every running node has applied all writes acknowledged so far.
- */
+    /** Waits until every running node has applied all writes acknowledged so far. */
     public void awaitReady(Duration timeout) {
         nodes().forEach(node -> node.awaitReady(timeout));
     }
 
-    /**
- * Starts or restarts a node from its data directory.
- */
+    /** Starts or restarts a node from its data directory. */
     public synchronized ControlNode start(NodeName id) {
         ControlNode node =
                 ControlNode.start(
@@ -96,9 +95,7 @@ public final class LocalControlCluster implements AutoCloseable {
         return node;
     }
 
-    /**
- * Stops a node without notifying its peers, as a crash would.
- */
+    /** Stops a node without notifying its peers, as a crash would. */
     public void stop(NodeName id) {
         ControlNode node = remove(id);
         if (node != null) {

@@ -22,7 +22,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Builds a backup from the data directory ({@link ControlOptions#dataDir}) of a stopped control node. Used for disaster recovery after a majority of the nodes is lost.
+ * Builds a backup from the data directory ({@link ControlOptions#dataDir}) of a stopped control
+ * node. Used for disaster recovery after a majority of the nodes is lost.
  */
 public final class OfflineBackup {
     private static final Logger LOG = LoggerFactory.getLogger(OfflineBackup.class);
@@ -30,24 +31,27 @@ public final class OfflineBackup {
     private OfflineBackup() {}
 
     /**
- * The data recovered from one node.
- * @param damage the position and cause of the corruption that cut the log short, if any
- */
+     * The data recovered from one node.
+     *
+     * @param damage the position and cause of the corruption that cut the log short, if any
+     */
     public record Recovered(Backup backup, Optional<String> damage) {}
 
-    /**
- * The snapshot from which log replay starts.
- */
+    /** The snapshot from which log replay starts. */
     private record ReplayStart(LogPosition lastIncluded, StateSnapshotStore.LoadedSnapshot state) {}
 
     /**
- * Loads the node's newest intact snapshot and replays the log after it, up to its end or the first corrupt entry. Leaves the snapshot and the log unchanged.
- * @throws BackupException if the directory holds no node, the node is running, or too little data is intact
- */
+     * Loads the node's newest intact snapshot and replays the log after it, up to its end or the
+     * first corrupt entry. Leaves the snapshot and the log unchanged.
+     *
+     * @throws BackupException if the directory holds no node, the node is running, or too little
+     *     data is intact
+     */
     public static Recovered read(Path directory) {
         try (OfflineJournal nodeFiles = OfflineJournal.open(directory)) {
             ReplayStart start = findReplayStart(directory, nodeFiles);
-            OfflineLogReplay replay = new OfflineLogReplay(start.state().state(), start.state().index());
+            OfflineLogReplay replay =
+                    new OfflineLogReplay(start.state().state(), start.state().index());
             nodeFiles.forEachEntryAfter(start.lastIncluded(), entry -> apply(entry, replay));
             BackupMetadata metadata =
                     new BackupMetadata(
@@ -60,7 +64,8 @@ public final class OfflineBackup {
                             replay.state().size());
             return new Recovered(new Backup(metadata, replay.state()), nodeFiles.corruption());
         } catch (IOException | IllegalStateException | SnapshotException | StateFormatException e) {
-            throw new BackupException("cannot create a backup from " + directory + ": " + e.getMessage(), e);
+            throw new BackupException(
+                    "cannot create a backup from " + directory + ": " + e.getMessage(), e);
         }
     }
 

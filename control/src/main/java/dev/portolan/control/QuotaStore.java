@@ -35,8 +35,8 @@ import java.util.function.Supplier;
  */
 public final class QuotaStore implements ResourceStore {
     /**
- * The growth allowed during deletion, for a deletion timestamp or an entry in managedFields.
- */
+     * The growth allowed during deletion, for a deletion timestamp or an entry in managedFields.
+     */
     private static final int METADATA_BYTES = 1_024;
 
     private final ResourceStore store;

@@ -17,7 +17,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The implementation of the coordination ports: placement commits, fencing epochs of volumes, and leases. Each change is one command in the log, and each read is linearizable.
+ * The implementation of the coordination ports: placement commits, fencing epochs of volumes, and
+ * leases. Each change is one command in the log, and each read is linearizable.
  */
 final class ReplicatedCoordinator implements PlanCommitter, EpochStore, LeaseStore {
     private final ReplicatedStore store;

@@ -11,14 +11,16 @@ import dev.portolan.model.resource.StoreException.Reason;
 import java.time.Duration;
 
 /**
- * The object store of the control cluster. Reads come from the local state; writes go through the replicated log.
+ * The object store of the control cluster. Reads come from the local state; writes go through the
+ * replicated log.
  */
 final class ReplicatedStore extends VersionedStore {
     private final CommandLog log;
     private final CommandProposer proposer;
     private final Duration readTimeout;
 
-    ReplicatedStore(CommandLog log, LocalState localState, CommandProposer proposer, Duration readTimeout) {
+    ReplicatedStore(
+            CommandLog log, LocalState localState, CommandProposer proposer, Duration readTimeout) {
         super(localState, readTimeout);
         this.log = log;
         this.proposer = proposer;
@@ -36,8 +38,9 @@ final class ReplicatedStore extends VersionedStore {
     }
 
     /**
- * Rejects local reads on a node that has applied nothing yet, because an empty list would wrongly suggest that no objects exist.
- */
+     * Rejects local reads on a node that has applied nothing yet, because an empty list would
+     * wrongly suggest that no objects exist.
+     */
     @Override
     void requireInitialized() {
         if (!revision().isAfter(Revision.ZERO)) {

@@ -1,13 +1,13 @@
 package dev.portolan.control;
 
 import dev.portolan.control.log.LogIndex;
-import dev.portolan.control.log.StateMachinePeers;
 import dev.portolan.control.log.StateMachine;
-import dev.portolan.control.state.StateTransition;
+import dev.portolan.control.log.StateMachinePeers;
 import dev.portolan.control.state.CommandCodec;
-import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.CommandRequest;
+import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RequestId;
+import dev.portolan.control.state.StateTransition;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.control.Term;
@@ -17,17 +17,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The adapter between the command log and the state machine. Applies committed entries to the local state, takes and restores snapshots, and completes this node's pending requests.
+ * The adapter between the command log and the state machine. Applies committed entries to the local
+ * state, takes and restores snapshots, and completes this node's pending requests.
  */
 final class StateMachineReplica implements StateMachine {
     private final LocalState localState;
     private final StateSnapshotStore snapshots;
-    private final Map<RequestId, CompletableFuture<Completion>> pendingRequests = new ConcurrentHashMap<>();
+    private final Map<RequestId, CompletableFuture<Completion>> pendingRequests =
+            new ConcurrentHashMap<>();
 
     /**
- * The result of a pending request.
- * @param appliedLocally true if this node applied the request; false if the result came from an installed snapshot
- */
+     * The result of a pending request.
+     *
+     * @param appliedLocally true if this node applied the request; false if the result came from an
+     *     installed snapshot
+     */
     record Completion(StoreResult result, boolean appliedLocally) {}
 
     StateMachineReplica(LocalState localState, StateSnapshotStore snapshots) {
@@ -40,8 +44,9 @@ final class StateMachineReplica implements StateMachine {
     }
 
     /**
- * Returns a future that completes when the request is first applied locally. The caller must call {@link #unregister} afterwards.
- */
+     * Returns a future that completes when the request is first applied locally. The caller must
+     * call {@link #unregister} afterwards.
+     */
     CompletableFuture<Completion> register(RequestId id) {
         return pendingRequests.computeIfAbsent(id, absentId -> new CompletableFuture<>());
     }
@@ -75,7 +80,8 @@ final class StateMachineReplica implements StateMachine {
         StateSnapshotStore.LoadedSnapshot loadedSnapshot = snapshots.restore(index, snapshot);
         localState.replace(loadedSnapshot.state());
         pendingRequests.forEach((id, waiter) ->
-                loadedSnapshot.state()
+                loadedSnapshot
+                        .state()
                         .resultOf(id)
                         .ifPresent(result -> waiter.complete(new Completion(result, false))));
         return loadedSnapshot.index();

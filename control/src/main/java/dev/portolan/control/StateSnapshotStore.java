@@ -6,28 +6,29 @@ import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.SnapshotCodec;
 
 /**
- * Storage for snapshots of the state machine: either inline in the Raft snapshot, or in separate files that the Raft snapshot refers to.
+ * Storage for snapshots of the state machine: either inline in the Raft snapshot, or in separate
+ * files that the Raft snapshot refers to.
  */
 interface StateSnapshotStore extends AutoCloseable {
     /**
- * A state read from a snapshot.
- * @param index the last log entry included in the state
- */
+     * A state read from a snapshot.
+     *
+     * @param index the last log entry included in the state
+     */
     record LoadedSnapshot(LogIndex index, FederationState state) {}
 
     /**
- * Starts a snapshot without waiting for the disk. Returns the data that the log stores and later passes to {@link #restore}.
- */
+     * Starts a snapshot without waiting for the disk. Returns the data that the log stores and
+     * later passes to {@link #restore}.
+     */
     byte[] take(LogIndex index, FederationState state);
 
-    /**
- * Waits until the latest snapshot is on disk.
- */
+    /** Waits until the latest snapshot is on disk. */
     void awaitDurable();
 
     /**
- * Loads the state for data that {@link #take} returned on any node. May return a later state.
- */
+     * Loads the state for data that {@link #take} returned on any node. May return a later state.
+     */
     LoadedSnapshot restore(LogIndex index, byte[] snapshotData);
 
     void setPeers(StateMachinePeers peers);
@@ -37,9 +38,7 @@ interface StateSnapshotStore extends AutoCloseable {
     @Override
     void close();
 
-    /**
- * Returns a store that encodes the whole state into the Raft snapshot.
- */
+    /** Returns a store that encodes the whole state into the Raft snapshot. */
     static StateSnapshotStore inline() {
         return new StateSnapshotStore() {
             @Override

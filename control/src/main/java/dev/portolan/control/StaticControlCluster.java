@@ -8,13 +8,16 @@ import dev.portolan.model.control.NodeName;
 import java.util.Optional;
 
 /**
- * A read-only view of the control nodes, for a log engine whose membership is fixed by configuration. Refuses all changes.
+ * A read-only view of the control nodes, for a log engine whose membership is fixed by
+ * configuration. Refuses all changes.
  */
-record StaticControlCluster(ControlOptions options, Leadership leadership) implements ControlCluster {
+record StaticControlCluster(ControlOptions options, Leadership leadership)
+        implements ControlCluster {
     private static final Refused REFUSED =
             new Refused(
                     Refused.Reason.UNSAFE,
-                    "this log engine does not support membership changes: the nodes are fixed by control.peers");
+                    "this log engine does not support membership changes: the nodes are fixed by"
+                            + " control.peers");
 
     @Override
     public View nodes() {
@@ -37,7 +40,8 @@ record StaticControlCluster(ControlOptions options, Leadership leadership) imple
     }
 
     private Node node(NodeAddress peer) {
-        boolean isLeader = peer.node().equals(options.nodeId()) && leadership.leaderTerm().isPresent();
+        boolean isLeader =
+                peer.node().equals(options.nodeId()) && leadership.leaderTerm().isPresent();
         return new Node(peer, isLeader ? Role.LEADER : Role.VOTER, Optional.empty());
     }
 }

@@ -37,9 +37,11 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * An event sink that writes core/v1 Events to the store. Events wait in a bounded queue, and one thread writes them in batches. A repeated event increments the count of the existing object.
- * 
- * <p>At most {@value #MAX_EVENTS} events are kept; the oldest events of the namespace with the most are evicted first.
+ * An event sink that writes core/v1 Events to the store. Events wait in a bounded queue, and one
+ * thread writes them in batches. A repeated event increments the count of the existing object.
+ *
+ * <p>At most {@value #MAX_EVENTS} events are kept; the oldest events of the namespace with the most
+ * are evicted first.
  */
 final class StoreEventSink implements EventSink, AutoCloseable {
     static final int MAX_EVENTS = 2_000;
@@ -54,8 +56,10 @@ final class StoreEventSink implements EventSink, AutoCloseable {
     private static final String COMPONENT = "portolan";
 
     /**
- * The identity under which repeated events are aggregated; {@code about} is the involved object. The Event's name contains a hash of {@code toString()}, so renaming this record or its components changes stored names.
- */
+     * The identity under which repeated events are aggregated; {@code about} is the involved
+     * object. The Event's name contains a hash of {@code toString()}, so renaming this record or
+     * its components changes stored names.
+     */
     private record Subject(
             ResourceKey about, String uid, Severity severity, String reason, String message) {
         ResourceKey key() {
@@ -132,7 +136,9 @@ final class StoreEventSink implements EventSink, AutoCloseable {
                 LOG.info("event=closed unwritten={}", batch.size() + queue.size());
                 return;
             }
-            bySubject.keySet().forEach(subject -> logLostEvent(subject, String.valueOf(e.getMessage())));
+            bySubject
+                    .keySet()
+                    .forEach(subject -> logLostEvent(subject, String.valueOf(e.getMessage())));
         } catch (RuntimeException e) {
             LOG.error("event=batch-failed size={}", batch.size(), e);
             bySubject.forEach(this::writeSeparately);
@@ -140,8 +146,9 @@ final class StoreEventSink implements EventSink, AutoCloseable {
     }
 
     /**
- * Writes one event after its batch had a conflict, so that a contended event does not block the others.
- */
+     * Writes one event after its batch had a conflict, so that a contended event does not block the
+     * others.
+     */
     private void writeSeparately(Subject subject, List<Occurrence> occurrences) {
         try {
             if (!tryWrite(Map.of(subject, occurrences))) {
@@ -153,8 +160,8 @@ final class StoreEventSink implements EventSink, AutoCloseable {
     }
 
     /**
- * Writes the events in one transaction. Returns false on a conflict with a concurrent write.
- */
+     * Writes the events in one transaction. Returns false on a conflict with a concurrent write.
+     */
     private boolean tryWrite(Map<Subject, List<Occurrence>> bySubject) {
         Map<ResourceKey, Write> writes = new LinkedHashMap<>();
         bySubject.forEach((subject, occurrences) -> {
@@ -165,7 +172,9 @@ final class StoreEventSink implements EventSink, AutoCloseable {
                             .<Write>map(existing ->
                                     new Write.Update(
                                             key,
-                                            existing.content().edit(root -> incrementCount(root, occurrences)),
+                                            existing.content()
+                                                    .edit(root ->
+                                                            incrementCount(root, occurrences)),
                                             Optional.of(existing.revision())))
                             .orElseGet(() -> Write.create(key, newEvent(key, occurrences))));
         });
@@ -184,8 +193,9 @@ final class StoreEventSink implements EventSink, AutoCloseable {
     }
 
     /**
- * Returns the deletes that keep the number of events within the limit, oldest first from the namespaces that have the most.
- */
+     * Returns the deletes that keep the number of events within the limit, oldest first from the
+     * namespaces that have the most.
+     */
     private List<Write> evictions(Map<ResourceKey, Write> writes) {
         List<StoredObject> storedEvents =
                 store.list(ResourceType.EVENTS, Namespace.NONE, ReadConsistency.LOCAL).items();
@@ -239,7 +249,9 @@ final class StoreEventSink implements EventSink, AutoCloseable {
                                     .put("kind", content.kind())
                                     .put("name", first.involvedObject().key().name())
                                     .put("uid", content.uid())
-                                    .put("resourceVersion", first.involvedObject().revision().toString());
+                                    .put(
+                                            "resourceVersion",
+                                            first.involvedObject().revision().toString());
                     if (!first.involvedObject().key().namespace().isNone()) {
                         about.put("namespace", first.involvedObject().key().namespace().name());
                     }

@@ -1,7 +1,7 @@
 package dev.portolan.control;
 
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FederationState;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.resource.Namespace;
@@ -23,34 +23,35 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The base of stores that serve reads and watches from a {@link LocalState}. Subclasses define how commands reach the state machine and how reads become linearizable.
+ * The base of stores that serve reads and watches from a {@link LocalState}. Subclasses define how
+ * commands reach the state machine and how reads become linearizable.
  */
-abstract sealed class VersionedStore implements ResourceStore permits InMemoryStore, ReplicatedStore {
+abstract sealed class VersionedStore implements ResourceStore
+        permits InMemoryStore, ReplicatedStore {
     private final LocalState localState;
     private final Duration readTimeout;
 
     /**
- * @param readTimeout the time a read may wait for a revision that is not yet applied locally
- */
+     * @param readTimeout the time a read may wait for a revision that is not yet applied locally
+     */
     VersionedStore(LocalState localState, Duration readTimeout) {
         this.localState = localState;
         this.readTimeout = readTimeout;
     }
 
-    /**
- * Executes a command and returns once its effect is visible in the local state.
- */
+    /** Executes a command and returns once its effect is visible in the local state. */
     abstract StoreResult execute(StoreCommand command);
 
     /**
- * Waits until the local state includes every write acknowledged on any node before this call.
- */
+     * Waits until the local state includes every write acknowledged on any node before this call.
+     */
     abstract void awaitReadIndex();
 
     /**
- * Checks that local reads can be served.
- * @throws StoreException if this node has not received any state yet
- */
+     * Checks that local reads can be served.
+     *
+     * @throws StoreException if this node has not received any state yet
+     */
     abstract void requireInitialized();
 
     @Override
@@ -84,7 +85,8 @@ abstract sealed class VersionedStore implements ResourceStore permits InMemorySt
     public final WriteOutcome write(List<Write> transaction) {
         return switch (execute(new StoreCommand.Transact(transaction))) {
             case StoreResult.WriteResult writeResult -> writeResult.outcome();
-            case StoreResult other -> throw new IllegalStateException("unexpected transaction result: " + other);
+            case StoreResult other ->
+                    throw new IllegalStateException("unexpected transaction result: " + other);
         };
     }
 
@@ -94,9 +96,7 @@ abstract sealed class VersionedStore implements ResourceStore permits InMemorySt
         return localState.watch(types, namespace, from, listener);
     }
 
-    /**
- * Returns a state that is as fresh as the read level requires, waiting if necessary.
- */
+    /** Returns a state that is as fresh as the read level requires, waiting if necessary. */
     final FederationState stateAt(ReadConsistency level) {
         switch (level) {
             case ReadConsistency.Local local -> requireInitialized();
@@ -110,7 +110,10 @@ abstract sealed class VersionedStore implements ResourceStore permits InMemorySt
         if (!localState.awaitRevision(revision, readTimeout)) {
             throw new StoreException(
                     Reason.UNAVAILABLE,
-                    "timed out waiting for revision " + revision + ": this node is at " + revision());
+                    "timed out waiting for revision "
+                            + revision
+                            + ": this node is at "
+                            + revision());
         }
     }
 }

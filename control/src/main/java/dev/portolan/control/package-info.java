@@ -1,5 +1,6 @@
 /**
- * The replicated store of the control cluster. {@link dev.portolan.control.ControlNode} connects the command log, the state machine that applies it, watches, snapshots and backups.
+ * The replicated store of the control cluster. {@link dev.portolan.control.ControlNode} connects
+ * the command log, the state machine that applies it, watches, snapshots and backups.
  */
 @NullMarked
 package dev.portolan.control;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.control.log.CommandLog;
 import dev.portolan.control.log.LogIndex;
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.control.Leadership;
@@ -27,12 +27,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Tests retries and deduplication against a log that drops responses and delays entries.
- */
+/** Tests retries and deduplication against a log that drops responses and delays entries. */
 class CommandProposerTest {
     private final LocalState localState = new LocalState(FederationState.empty());
-    private final StateMachineReplica replica = new StateMachineReplica(localState, StateSnapshotStore.inline());
+    private final StateMachineReplica replica =
+            new StateMachineReplica(localState, StateSnapshotStore.inline());
     private final FlakyLog log = new FlakyLog();
 
     @Test
@@ -116,9 +115,7 @@ class CommandProposerTest {
                                 Document.parse("{}"))));
     }
 
-    /**
- * A log that applies commands synchronously, and can delay them or drop their responses.
- */
+    /** A log that applies commands synchronously, and can delay them or drop their responses. */
     private final class FlakyLog implements CommandLog {
         private final List<byte[]> appended = new ArrayList<>();
         private final List<byte[]> delayed = new ArrayList<>();

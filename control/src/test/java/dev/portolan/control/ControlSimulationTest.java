@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.log.MemoryCommandLog;
 import dev.portolan.control.log.StateMachine;
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.CommandCodec;
+import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.control.state.RandomCommands;
-import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.RequestId;
-import dev.portolan.control.state.StoreResult;
+import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.control.state.SnapshotCodec;
+import dev.portolan.control.state.StoreCommand;
+import dev.portolan.control.state.StoreResult;
 import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.LeaseStore.Lease;
@@ -36,7 +36,9 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * A seeded simulation of three replicas of one log, with commands based on stale state, duplicate and late requests, leases, plans and watches. Replicas are paused, restored from snapshots and elected at random. The first replica is never paused and provides the reference history.
+ * A seeded simulation of three replicas of one log, with commands based on stale state, duplicate
+ * and late requests, leases, plans and watches. Replicas are paused, restored from snapshots and
+ * elected at random. The first replica is never paused and provides the reference history.
  */
 class ControlSimulationTest {
     private static final int NODES = 3;
@@ -95,7 +97,8 @@ class ControlSimulationTest {
     }
 
     private void initializeCluster(Random random) {
-        RetentionLimits limits = new RetentionLimits(20 + random.nextInt(60), 1 << 20, 1 + random.nextInt(20), 2);
+        RetentionLimits limits =
+                new RetentionLimits(20 + random.nextInt(60), 1 << 20, 1 + random.nextInt(20), 2);
         clients.add("first");
         propose(new StoreCommand.Configure(limits));
         propose(new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST));
@@ -106,7 +109,9 @@ class ControlSimulationTest {
     }
 
     private String openSession() {
-        CommandRequest request = new CommandRequest(new RequestId("opening", 1), new StoreCommand.OpenSession("node"));
+        CommandRequest request =
+                new CommandRequest(
+                        new RequestId("opening", 1), new StoreCommand.OpenSession("node"));
         FederationState before = referenceState();
         StoreResult opened = before.apply(request).result();
         logs.getFirst().propose(CommandCodec.encode(request), TIMEOUT);
@@ -128,8 +133,9 @@ class ControlSimulationTest {
     }
 
     /**
- * Acquires or releases a random lease, and checks that an unexpired lease never passes to another holder.
- */
+     * Acquires or releases a random lease, and checks that an unexpired lease never passes to
+     * another holder.
+     */
     private void acquireOrReleaseLease(Random random) {
         String name = LEASES.get(random.nextInt(LEASES.size()));
         String holder = "holder-" + random.nextInt(3);

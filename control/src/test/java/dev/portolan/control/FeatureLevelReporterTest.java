@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.portolan.control.log.LogIndex;
 import dev.portolan.control.log.MemoryCommandLog;
 import dev.portolan.control.log.StateMachine;
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.CommandCodec;
+import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.StateFormatException;
-import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.RequestId;
-import dev.portolan.control.state.StoreResult;
 import dev.portolan.control.state.SnapshotCodec;
+import dev.portolan.control.state.StateFormatException;
+import dev.portolan.control.state.StoreCommand;
+import dev.portolan.control.state.StoreResult;
 import dev.portolan.control.watch.LocalState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -31,7 +31,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests rolling upgrades in a cluster of mixed versions. A node fails if it receives a command that its version does not support.
+ * Tests rolling upgrades in a cluster of mixed versions. A node fails if it receives a command that
+ * its version does not support.
  */
 class FeatureLevelReporterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -59,9 +60,11 @@ class FeatureLevelReporterTest {
         upgraded.report();
 
         assertThat(upgradedNodes)
-                .allSatisfy(node -> assertThat(node.write()).isInstanceOf(StoreResult.WriteResult.class))
+                .allSatisfy(node ->
+                        assertThat(node.write()).isInstanceOf(StoreResult.WriteResult.class))
                 .allSatisfy(node -> assertThat(node.state().level()).isEqualTo(NEW));
-        assertThat(upgradedNodes).allSatisfy(node -> assertThat(node.reporter.nextCommand()).isEmpty());
+        assertThat(upgradedNodes)
+                .allSatisfy(node -> assertThat(node.reporter.nextCommand()).isEmpty());
         assertIdenticalStates(upgradedNodes);
     }
 
@@ -78,7 +81,8 @@ class FeatureLevelReporterTest {
 
     @Test
     void decodingFailsForUnsupportedLevel() {
-        StoreCommand raise = new StoreCommand.RaiseLevel(new FeatureLevel(NEW.value() + 1), List.of("a"));
+        StoreCommand raise =
+                new StoreCommand.RaiseLevel(new FeatureLevel(NEW.value() + 1), List.of("a"));
         byte[] bytes = CommandCodec.encode(new CommandRequest(new RequestId("a", 1), raise));
 
         assertThatThrownBy(() -> CommandCodec.decode(bytes))
@@ -91,7 +95,8 @@ class FeatureLevelReporterTest {
         for (FeatureLevel version : versions) {
             nodes.add(new Node("node-" + (nodes.size() + 1), version));
         }
-        List<MemoryCommandLog> logs = MemoryCommandLog.createGroup(List.<StateMachine>copyOf(nodes));
+        List<MemoryCommandLog> logs =
+                MemoryCommandLog.createGroup(List.<StateMachine>copyOf(nodes));
         List<String> names = nodes.stream().map(node -> node.name).toList();
         for (int i = 0; i < nodes.size(); i++) {
             nodes.get(i).join(logs.get(i), names);
@@ -110,7 +115,8 @@ class FeatureLevelReporterTest {
     private static final class Node implements StateMachine {
         private final String name;
         private final StateMachineReplica replica =
-                new StateMachineReplica(new LocalState(FederationState.empty()), StateSnapshotStore.inline());
+                new StateMachineReplica(
+                        new LocalState(FederationState.empty()), StateSnapshotStore.inline());
         private FeatureLevel version;
         private MemoryCommandLog log;
         private CommandProposer proposer;
@@ -123,7 +129,8 @@ class FeatureLevelReporterTest {
             this.version = version;
             this.log = MemoryCommandLog.createGroup(List.<StateMachine>of(this)).getFirst();
             this.proposer = new CommandProposer(log, replica, name, TIMEOUT);
-            this.reporter = new FeatureLevelReporter(proposer, replica::state, name, () -> peers, version);
+            this.reporter =
+                    new FeatureLevelReporter(proposer, replica::state, name, () -> peers, version);
         }
 
         void join(MemoryCommandLog sharedLog, List<String> nodeNames) {
@@ -132,9 +139,7 @@ class FeatureLevelReporterTest {
             start();
         }
 
-        /**
- * Simulates a restart with a newer version, keeping the state.
- */
+        /** Simulates a restart with a newer version, keeping the state. */
         Node upgradeTo(FeatureLevel newer) {
             version = newer;
             start();
@@ -143,7 +148,8 @@ class FeatureLevelReporterTest {
 
         private void start() {
             proposer = new CommandProposer(log, replica, name, TIMEOUT);
-            reporter = new FeatureLevelReporter(proposer, replica::state, name, () -> peers, version);
+            reporter =
+                    new FeatureLevelReporter(proposer, replica::state, name, () -> peers, version);
         }
 
         void report() {

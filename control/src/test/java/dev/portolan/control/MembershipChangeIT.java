@@ -39,9 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/**
- * Tests adding and removing real nodes while the control cluster runs.
- */
+/** Tests adding and removing real nodes while the control cluster runs. */
 class MembershipChangeIT {
     private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=changing nodes");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -168,7 +166,8 @@ class MembershipChangeIT {
         NodeAddress peer = peers.computeIfAbsent(name, MembershipChangeIT::freeAddress);
         start(name, true);
         assertThat(
-                        existingNode.cluster()
+                        existingNode
+                                .cluster()
                                 .add(new NodeAddress(new NodeName(name), peer.host(), peer.port())))
                 .isEqualTo(new Done(new NodeName(name)));
     }

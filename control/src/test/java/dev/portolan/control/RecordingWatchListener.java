@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * A watch listener that records its events and the reason the watch closed.
- */
+/** A watch listener that records its events and the reason the watch closed. */
 final class RecordingWatchListener implements WatchListener {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private final List<WatchEvent> events = new CopyOnWriteArrayList<>();

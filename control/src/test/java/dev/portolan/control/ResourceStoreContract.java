@@ -24,21 +24,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Contract tests for the {@link ResourceStore} implementations of this module. The store under test must retain {@link #HISTORY_LIMIT} changes.
+ * Contract tests for the {@link ResourceStore} implementations of this module. The store under test
+ * must retain {@link #HISTORY_LIMIT} changes.
  */
 abstract class ResourceStoreContract {
     static final int HISTORY_LIMIT = 50;
     private static final Namespace SHOP = Namespace.of("shop");
 
-    /**
- * Returns the store under test, which may still hold objects from other tests.
- */
+    /** Returns the store under test, which may still hold objects from other tests. */
     abstract ResourceStore store();
 
     @Test
     void rejectsSecondCreateOfSameKey() {
         ResourceKey key = configMapKey("created-once");
-        StoredObject created = writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
+        StoredObject created =
+                writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
 
         assertThat(created.created()).isEqualTo(created.revision());
         assertThat(store().revision()).isGreaterThanOrEqualTo(created.revision());
@@ -50,15 +50,19 @@ abstract class ResourceStoreContract {
     @Test
     void updatesOnlyAtTheExpectedRevision() {
         ResourceKey key = configMapKey("updated");
-        StoredObject first = writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
-        StoredObject second = writeSuccessfully(Write.update(key, configMapWith("2"), first.revision())).singleObject();
+        StoredObject first =
+                writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
+        StoredObject second =
+                writeSuccessfully(Write.update(key, configMapWith("2"), first.revision()))
+                        .singleObject();
 
         assertThat(second.revision()).isGreaterThan(first.revision());
         assertThat(second.created()).isEqualTo(first.created());
         assertThat(store().write(Write.update(key, configMapWith("3"), first.revision())))
                 .isEqualTo(new WriteOutcome.Conflict(second, first.revision()));
         assertThat(
-                        writeSuccessfully(new Write.Update(key, configMapWith("3"), Optional.empty()))
+                        writeSuccessfully(
+                                        new Write.Update(key, configMapWith("3"), Optional.empty()))
                                 .singleObject()
                                 .content()
                                 .text("data", "value"))
@@ -68,20 +72,25 @@ abstract class ResourceStoreContract {
     @Test
     void keepsTheRevisionOfAnUpdateThatChangesNothing() {
         ResourceKey key = configMapKey("unchanged");
-        StoredObject first = writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
+        StoredObject first =
+                writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
 
-        assertThat(writeSuccessfully(Write.update(key, configMapWith("1"), first.revision())).singleObject())
+        assertThat(
+                        writeSuccessfully(Write.update(key, configMapWith("1"), first.revision()))
+                                .singleObject())
                 .isEqualTo(first);
     }
 
     @Test
     void deletesOnlyAtTheExpectedRevision() {
         ResourceKey key = configMapKey("deleted");
-        StoredObject first = writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
+        StoredObject first =
+                writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
 
         assertThat(store().write(Write.delete(key, first.revision().next())))
                 .isInstanceOf(WriteOutcome.Conflict.class);
-        assertThat(writeSuccessfully(Write.delete(key, first.revision())).singleObject()).isEqualTo(first);
+        assertThat(writeSuccessfully(Write.delete(key, first.revision())).singleObject())
+                .isEqualTo(first);
         assertThat(store().get(key, ReadConsistency.LINEARIZABLE)).isEmpty();
         assertThat(store().write(new Write.Delete(key, Optional.empty())))
                 .isEqualTo(new WriteOutcome.NotFound(key));
@@ -117,7 +126,9 @@ abstract class ResourceStoreContract {
         writeSuccessfully(Write.create(b, configMapWith("1")));
         writeSuccessfully(Write.create(a, configMapWith("1")));
 
-        assertThat(store().list(ResourceType.SECRETS, namespace, ReadConsistency.LINEARIZABLE).items())
+        assertThat(
+                        store().list(ResourceType.SECRETS, namespace, ReadConsistency.LINEARIZABLE)
+                                .items())
                 .extracting(StoredObject::key)
                 .containsExactly(a, b);
         assertThat(store().types()).contains(ResourceType.SECRETS);
@@ -128,8 +139,11 @@ abstract class ResourceStoreContract {
         Namespace namespace = Namespace.of("past");
         ResourceKey key = new ResourceKey(ResourceType.CONFIG_MAPS, namespace, "a");
         ResourceKey other = new ResourceKey(ResourceType.CONFIG_MAPS, namespace, "b");
-        StoredObject first = writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
-        StoredObject second = writeSuccessfully(Write.update(key, configMapWith("2"), first.revision())).singleObject();
+        StoredObject first =
+                writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
+        StoredObject second =
+                writeSuccessfully(Write.update(key, configMapWith("2"), first.revision()))
+                        .singleObject();
         writeSuccessfully(Write.create(other, configMapWith("1")));
         writeSuccessfully(Write.delete(key, second.revision()));
 
@@ -144,9 +158,12 @@ abstract class ResourceStoreContract {
     void watchesEveryChangeAfterARevision() {
         Namespace namespace = Namespace.of("watch");
         ResourceKey key = new ResourceKey(ResourceType.CONFIG_MAPS, namespace, "a");
-        StoredObject first = writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
+        StoredObject first =
+                writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
         RecordingWatchListener listener = new RecordingWatchListener();
-        StoredObject second = writeSuccessfully(Write.update(key, configMapWith("2"), first.revision())).singleObject();
+        StoredObject second =
+                writeSuccessfully(Write.update(key, configMapWith("2"), first.revision()))
+                        .singleObject();
 
         try (Subscription watch =
                 store().watch(
@@ -173,11 +190,16 @@ abstract class ResourceStoreContract {
         ResourceKey key = configMapKey("forgotten");
         Revision oldRevision = writeSuccessfully(Write.create(key, configMapWith("0"))).revision();
         for (int i = 1; i <= HISTORY_LIMIT + 1; i++) {
-            writeSuccessfully(new Write.Update(key, configMapWith(Integer.toString(i)), Optional.empty()));
+            writeSuccessfully(
+                    new Write.Update(key, configMapWith(Integer.toString(i)), Optional.empty()));
         }
 
         assertThatThrownBy(() ->
-                        store().watch(List.of(), Namespace.NONE, oldRevision, new RecordingWatchListener()))
+                        store().watch(
+                                        List.of(),
+                                        Namespace.NONE,
+                                        oldRevision,
+                                        new RecordingWatchListener()))
                 .isInstanceOfSatisfying(
                         StoreException.class,
                         e -> assertThat(e.reason()).isEqualTo(StoreException.Reason.EXPIRED));
@@ -190,10 +212,12 @@ abstract class ResourceStoreContract {
     @Test
     void watchesFromRevisionOfList() {
         ResourceKey key = configMapKey("listed");
-        ResourceList list = store().list(ResourceType.CONFIG_MAPS, SHOP, ReadConsistency.LINEARIZABLE);
+        ResourceList list =
+                store().list(ResourceType.CONFIG_MAPS, SHOP, ReadConsistency.LINEARIZABLE);
         RecordingWatchListener listener = new RecordingWatchListener();
         try (Subscription watch = store().watch(List.of(), SHOP, list.revision(), listener)) {
-            StoredObject created = writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
+            StoredObject created =
+                    writeSuccessfully(Write.create(key, configMapWith("1"))).singleObject();
 
             assertThat(listener.await(1).getFirst().object()).isEqualTo(created);
         }

@@ -43,7 +43,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Tests restoring a control cluster from a backup, and creating a backup from a stopped node's files.
+ * Tests restoring a control cluster from a backup, and creating a backup from a stopped node's
+ * files.
  */
 @Timeout(120)
 class RestoredClusterIT {
@@ -74,8 +75,13 @@ class RestoredClusterIT {
             assertThat(node.leadership().leaderTerm().orElseThrow()).isGreaterThan(term);
             assertThat(node.store().get(key("late"), ReadConsistency.LINEARIZABLE)).isEmpty();
             assertThat(node.store().get(key("c0"), ReadConsistency.LINEARIZABLE))
-                    .hasValueSatisfying(restored -> assertThat(restored.content()).isEqualTo(old.content()));
-            assertThat(node.store().write(Write.update(old.key(), configMapWith(7), old.revision())))
+                    .hasValueSatisfying(
+                            restored -> assertThat(restored.content()).isEqualTo(old.content()));
+            assertThat(
+                            node.store()
+                                    .write(
+                                            Write.update(
+                                                    old.key(), configMapWith(7), old.revision())))
                     .isInstanceOf(WriteOutcome.Conflict.class);
             assertThatThrownBy(() ->
                             node.store()
@@ -159,7 +165,8 @@ class RestoredClusterIT {
             writer.store().write(List.of(Write.create(key("c" + i), configMapWith(i))));
             StoredObject stored =
                     writer.store().get(key("c" + i), ReadConsistency.LINEARIZABLE).orElseThrow();
-            writer.store().write(Write.update(stored.key(), configMapWith(i + 1), stored.revision()));
+            writer.store()
+                    .write(Write.update(stored.key(), configMapWith(i + 1), stored.revision()));
             if (i == 20) {
                 cluster.stop(cluster.leader().orElseThrow().options().nodeId());
             }
@@ -174,9 +181,14 @@ class RestoredClusterIT {
 
         LogIndex majority = backups.get(1).index();
         assertThat(backups)
-                .allSatisfy(metadata -> assertThat(metadata.committedIndex()).isLessThanOrEqualTo(majority));
-        assertThat(backups.getLast().possiblyUncommittedEntries()).as("entries not known to be committed").isBetween(1L, 3L);
-        assertThat(backups.getFirst().objectCount()).as("objects on the node that was stopped early").isLessThan(40);
+                .allSatisfy(metadata ->
+                        assertThat(metadata.committedIndex()).isLessThanOrEqualTo(majority));
+        assertThat(backups.getLast().possiblyUncommittedEntries())
+                .as("entries not known to be committed")
+                .isBetween(1L, 3L);
+        assertThat(backups.getFirst().objectCount())
+                .as("objects on the node that was stopped early")
+                .isLessThan(40);
         assertThat(backups.getLast().objectCount()).isEqualTo(40);
     }
 
@@ -214,7 +226,8 @@ class RestoredClusterIT {
                         },
                         options ->
                                 options.withCredentials(
-                                        authority.sourceFor(options.cluster(), options.nodeId().value())));
+                                        authority.sourceFor(
+                                                options.cluster(), options.nodeId().value())));
         cluster.awaitReady(TIMEOUT);
         Awaitility.await().atMost(TIMEOUT).until(() -> cluster.leader().isPresent());
         return cluster;

@@ -19,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A watcher in {@link ControlSimulationTest} that records its events and compares them with the reference history.
+ * A watcher in {@link ControlSimulationTest} that records its events and compares them with the
+ * reference history.
  */
 final class SimulatedWatcher implements WatchListener {
     private final List<ResourceType> types;
@@ -30,7 +31,8 @@ final class SimulatedWatcher implements WatchListener {
     // guarded by this
     private final List<WatchEvent> received = new ArrayList<>();
 
-    SimulatedWatcher(LocalState localState, List<ResourceType> types, Namespace namespace, Revision from) {
+    SimulatedWatcher(
+            LocalState localState, List<ResourceType> types, Namespace namespace, Revision from) {
         this.types = types;
         this.namespace = namespace;
         this.from = from;
@@ -50,8 +52,9 @@ final class SimulatedWatcher implements WatchListener {
     }
 
     /**
- * Asserts that every matching event after the start revision arrived exactly once and in order. Only an expired watch may stop early.
- */
+     * Asserts that every matching event after the start revision arrived exactly once and in order.
+     * Only an expired watch may stop early.
+     */
     void assertMatchesHistory(List<WatchEvent> history) throws InterruptedException {
         List<WatchEvent> expected = history.stream().filter(this::matches).toList();
         List<WatchEvent> actual = await(expected.size());

@@ -31,9 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * Runs the store contract against a single node with its log on disk, and tests restarts.
- */
+/** Runs the store contract against a single node with its log on disk, and tests restarts. */
 class SingleNodeIT extends ResourceStoreContract {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final InstantSource CLOCK =
@@ -52,7 +50,9 @@ class SingleNodeIT extends ResourceStoreContract {
                         directory,
                         CLOCK,
                         (message, cause) -> fatalErrors.add(message + ": " + cause),
-                        options -> options.withLimits(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT)));
+                        options ->
+                                options.withLimits(
+                                        RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT)));
         cluster.awaitReady(TIMEOUT);
     }
 
@@ -70,10 +70,16 @@ class SingleNodeIT extends ResourceStoreContract {
     @Test
     void keepsStateAcrossRestart() {
         StoredObject retained =
-                ((WriteOutcome.Written) store().write(Write.create(configMapKey("kept"), configMapWith("1"))))
+                ((WriteOutcome.Written)
+                                store().write(
+                                                Write.create(
+                                                        configMapKey("kept"), configMapWith("1"))))
                         .singleObject();
         StoredObject deleted =
-                ((WriteOutcome.Written) store().write(Write.create(configMapKey("gone"), configMapWith("1"))))
+                ((WriteOutcome.Written)
+                                store().write(
+                                                Write.create(
+                                                        configMapKey("gone"), configMapWith("1"))))
                         .singleObject();
         store().write(Write.delete(deleted.key(), deleted.revision()));
         var lease = node().leases().acquire("writer", "me", Duration.ofMinutes(1), CLOCK.instant());
@@ -115,7 +121,9 @@ class SingleNodeIT extends ResourceStoreContract {
                                 try {
                                     for (int i = 0; i < 300; i++) {
                                         store.write(
-                                                Write.create(configMapKey(writer + i), configMapWith("1")));
+                                                Write.create(
+                                                        configMapKey(writer + i),
+                                                        configMapWith("1")));
                                     }
                                 } catch (StoreException e) {
                                     failures.add(e);
@@ -134,7 +142,8 @@ class SingleNodeIT extends ResourceStoreContract {
         assertThatThrownBy(() ->
                         store().write(
                                         Write.create(
-                                                configMapKey("large"), configMapWith("x".repeat(2_000_000)))))
+                                                configMapKey("large"),
+                                                configMapWith("x".repeat(2_000_000)))))
                 .isInstanceOfSatisfying(
                         StoreException.class,
                         e -> assertThat(e.reason()).isEqualTo(StoreException.Reason.TOO_LARGE));
@@ -150,18 +159,28 @@ class SingleNodeIT extends ResourceStoreContract {
     @Test
     void countsRepeatedEvents() {
         StoredObject involvedObject =
-                ((WriteOutcome.Written) store().write(Write.create(configMapKey("told"), configMapWith("1"))))
+                ((WriteOutcome.Written)
+                                store().write(
+                                                Write.create(
+                                                        configMapKey("told"), configMapWith("1"))))
                         .singleObject();
         for (int i = 0; i < 3; i++) {
             node().events()
-                    .record(involvedObject, EventSink.Severity.Warning, "Lost", "the cluster is gone");
+                    .record(
+                            involvedObject,
+                            EventSink.Severity.Warning,
+                            "Lost",
+                            "the cluster is gone");
         }
 
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     var events =
-                            store().list(ResourceType.EVENTS, Namespace.of("shop"), ReadConsistency.LOCAL)
+                            store().list(
+                                            ResourceType.EVENTS,
+                                            Namespace.of("shop"),
+                                            ReadConsistency.LOCAL)
                                     .items();
                     assertThat(events).hasSize(1);
                     assertThat(events.getFirst().content().at("count").asInt()).isEqualTo(3);
@@ -175,7 +194,9 @@ class SingleNodeIT extends ResourceStoreContract {
     }
 
     private Optional<Term> awaitLeading() {
-        Awaitility.await().atMost(TIMEOUT).until(() -> node().leadership().leaderTerm().isPresent());
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(() -> node().leadership().leaderTerm().isPresent());
         return node().leadership().leaderTerm();
     }
 

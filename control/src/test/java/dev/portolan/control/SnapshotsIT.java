@@ -30,9 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/**
- * Tests snapshots and log compaction on real nodes.
- */
+/** Tests snapshots and log compaction on real nodes. */
 class SnapshotsIT {
     private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=snapshots");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -60,7 +58,8 @@ class SnapshotsIT {
             assertThat(restarted.state().limits()).isEqualTo(node.state().limits());
             assertThat(restarted.store().get(key(1), ReadConsistency.LINEARIZABLE)).isPresent();
             assertThat(restarted.state().size()).isEqualTo(KEYS);
-            assertThat(SnapshotCodec.decode(before).revision()).isEqualTo(restarted.state().revision());
+            assertThat(SnapshotCodec.decode(before).revision())
+                    .isEqualTo(restarted.state().revision());
             assertThat(fatalErrors).isEmpty();
 
             cluster.stop(NODE_1);
@@ -91,7 +90,8 @@ class SnapshotsIT {
                                     .allSatisfy(bytes ->
                                             assertThat(bytes)
                                                     .isEqualTo(
-                                                            SnapshotCodec.encode(lagging.state()))));
+                                                            SnapshotCodec.encode(
+                                                                    lagging.state()))));
             assertThat(fatalErrors).isEmpty();
         }
     }
@@ -122,15 +122,18 @@ class SnapshotsIT {
     }
 
     /**
- * Compacts until the first journal file is deleted, which takes two snapshots that cover it.
- */
+     * Compacts until the first journal file is deleted, which takes two snapshots that cover it.
+     */
     private void compact(ControlNode node) {
         Path first = journalFiles(node.options().nodeId()).getFirst();
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> {
-                    node.store().write(new Write.Update(key(0), smallUniqueDocument(), Optional.empty()));
+                    node.store()
+                            .write(
+                                    new Write.Update(
+                                            key(0), smallUniqueDocument(), Optional.empty()));
                     node.compact();
                     return !Files.exists(first);
                 });

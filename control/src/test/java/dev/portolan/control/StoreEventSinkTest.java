@@ -21,9 +21,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * Tests aggregation and eviction of events against an in-memory store.
- */
+/** Tests aggregation and eviction of events against an in-memory store. */
 final class StoreEventSinkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -62,7 +60,8 @@ final class StoreEventSinkTest {
         }
         await().atMost(TIMEOUT)
                 .until(() ->
-                        storedEvents().stream().anyMatch(event -> involves(event, "web-" + (eventCount - 1))));
+                        storedEvents().stream()
+                                .anyMatch(event -> involves(event, "web-" + (eventCount - 1))));
 
         assertThat(storedEvents())
                 .hasSize(StoreEventSink.MAX_EVENTS)
@@ -93,7 +92,10 @@ final class StoreEventSinkTest {
     }
 
     private List<Document> storedEvents() {
-        return store.list(ResourceType.EVENTS, Namespace.NONE, ReadConsistency.LOCAL).items().stream()
+        return store
+                .list(ResourceType.EVENTS, Namespace.NONE, ReadConsistency.LOCAL)
+                .items()
+                .stream()
                 .map(StoredObject::content)
                 .toList();
     }

@@ -59,7 +59,9 @@ class ThreeNodesIT extends ResourceStoreContract {
                         (message, cause) -> fatalErrors.add(message + ": " + cause),
                         options ->
                                 options.withEngine(engine())
-                                        .withLimits(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT))
+                                        .withLimits(
+                                                RetentionLimits.INITIAL.withHistoryChanges(
+                                                        HISTORY_LIMIT))
                                         .withCredentials(
                                                 AUTHORITY.sourceFor(
                                                         options.cluster(),
@@ -93,7 +95,8 @@ class ThreeNodesIT extends ResourceStoreContract {
             ResourceKey key = configMapKey("everywhere-" + i);
             ControlNode writer = cluster.nodes().get(i % 3);
             StoredObject written =
-                    ((WriteOutcome.Written) writer.store().write(Write.create(key, configMapWith("1"))))
+                    ((WriteOutcome.Written)
+                                    writer.store().write(Write.create(key, configMapWith("1"))))
                             .singleObject();
 
             for (ControlNode reader : cluster.nodes()) {
@@ -126,7 +129,9 @@ class ThreeNodesIT extends ResourceStoreContract {
                     Thread.ofVirtual()
                             .start(() -> {
                                 for (int i = 0; !stopped.get(); i++) {
-                                    write(configMapKey("survives-" + writerId + "-" + i), acknowledged);
+                                    write(
+                                            configMapKey("survives-" + writerId + "-" + i),
+                                            acknowledged);
                                 }
                             }));
         }
@@ -147,7 +152,8 @@ class ThreeNodesIT extends ResourceStoreContract {
 
         for (ControlNode node : cluster.nodes()) {
             acknowledged.forEach((key, object) ->
-                    assertThat(node.store().get(key, ReadConsistency.LINEARIZABLE)).contains(object));
+                    assertThat(node.store().get(key, ReadConsistency.LINEARIZABLE))
+                            .contains(object));
         }
         assertThat(cluster.nodes())
                 .extracting(node -> SnapshotCodec.encode(node.state()))

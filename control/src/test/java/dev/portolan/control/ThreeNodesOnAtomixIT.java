@@ -1,8 +1,6 @@
 package dev.portolan.control;
 
-/**
- * Runs the tests of {@link ThreeNodesIT} on the Atomix engine.
- */
+/** Runs the tests of {@link ThreeNodesIT} on the Atomix engine. */
 class ThreeNodesOnAtomixIT extends ThreeNodesIT {
     @Override
     LogEngine engine() {

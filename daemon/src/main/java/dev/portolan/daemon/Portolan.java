@@ -35,11 +35,14 @@ import picocli.CommandLine.ScopeType;
 import java.util.List;
 
 /**
- * The main class of the {@code portolan} command. It also runs as {@code kubectl portolan} when installed as a kubectl plugin.
+ * The main class of the {@code portolan} command. It also runs as {@code kubectl portolan} when
+ * installed as a kubectl plugin.
  */
 @Command(
         name = "portolan",
-        description = "Schedules workloads, replicates volumes and serves DNS across Kubernetes clusters.",
+        description =
+                "Schedules workloads, replicates volumes and serves DNS across Kubernetes"
+                        + " clusters.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         version = "portolan 0.1.0")
@@ -91,15 +94,17 @@ public final class Portolan {
     }
 
     /**
- * Returns the command line with all subcommands. It prints expected failures without a stack trace and exits with 1.
- */
+     * Returns the command line with all subcommands. It prints expected failures without a stack
+     * trace and exits with 1.
+     */
     public static CommandLine commandLine() {
         return commandLine(COMMANDS);
     }
 
     /**
- * Returns the subcommands to register. {@code portolan dns} loads only itself, because introspecting all commands takes as long as starting the resolver.
- */
+     * Returns the subcommands to register. {@code portolan dns} loads only itself, because
+     * introspecting all commands takes as long as starting the resolver.
+     */
     private static List<Class<?>> commandsToLoad(String[] arguments) {
         return isDnsCommand(arguments) ? List.of(DnsCommand.class) : COMMANDS;
     }

@@ -1,5 +1,7 @@
 /**
- * The deployment files of Portolan: the image build, a systemd unit, sample settings and demo manifests. The module has no main code; its tests check the settings and manifests against the code.
+ * The deployment files of Portolan: the image build, a systemd unit, sample settings and demo
+ * manifests. The module has no main code; its tests check the settings and manifests against the
+ * code.
  */
 @NullMarked
 package dev.portolan.deploy;

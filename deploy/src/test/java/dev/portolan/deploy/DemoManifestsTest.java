@@ -26,7 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks the manifests in {@code deploy/demo} against the API schemas, the simulated fleet and each other.
+ * Checks the manifests in {@code deploy/demo} against the API schemas, the simulated fleet and each
+ * other.
  */
 class DemoManifestsTest {
     private static final KindRegistry KINDS = KindRegistry.federation();
@@ -48,7 +49,8 @@ class DemoManifestsTest {
 
         assertThat(declared)
                 .extracting(MemberCluster::name)
-                .containsExactlyElementsOf(simulated.stream().map(SimulatedMemberSpec::name).toList());
+                .containsExactlyElementsOf(
+                        simulated.stream().map(SimulatedMemberSpec::name).toList());
         assertThat(declared)
                 .allSatisfy(member -> {
                     SimulatedMemberSpec plan = planOf(simulated, member);
@@ -70,7 +72,8 @@ class DemoManifestsTest {
 
         assertThat(workloads).hasSizeGreaterThan(10);
         assertThat(workloads)
-                .allSatisfy(workload -> assertThat(policies).anyMatch(policy -> policy.selects(workload)));
+                .allSatisfy(workload ->
+                        assertThat(policies).anyMatch(policy -> policy.selects(workload)));
     }
 
     @Test
@@ -86,7 +89,8 @@ class DemoManifestsTest {
                 .contains(application.spec().policyRef());
     }
 
-    private static SimulatedMemberSpec planOf(List<SimulatedMemberSpec> plans, MemberCluster member) {
+    private static SimulatedMemberSpec planOf(
+            List<SimulatedMemberSpec> plans, MemberCluster member) {
         return plans.stream()
                 .filter(plan -> plan.name().equals(member.name()))
                 .findFirst()

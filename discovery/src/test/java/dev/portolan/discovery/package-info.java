@@ -1,6 +1,4 @@
-/**
- * Tests of service discovery.
- */
+/** Tests of service discovery. */
 @NullMarked
 package dev.portolan.discovery;
 

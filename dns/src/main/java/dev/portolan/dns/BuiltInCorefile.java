@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The default Corefile, used if the settings specify none. Serves {@code clusterset.local}, GlobalNames, health, readiness and metrics.
+ * The default Corefile, used if the settings specify none. Serves {@code clusterset.local},
+ * GlobalNames, health, readiness and metrics.
+ *
  * @param listen the address for DNS over UDP and TCP
  * @param health the address for {@code /health}
  * @param ready the address for {@code /ready}
@@ -41,7 +43,9 @@ public record BuiltInCorefile(HostPort listen, HostPort health, HostPort ready, 
                                 metrics);
         return Corefile.parse(
                 clusterSet
-                        + globalZones.stream().map(this::globalZoneBlock).collect(Collectors.joining()));
+                        + globalZones.stream()
+                                .map(this::globalZoneBlock)
+                                .collect(Collectors.joining()));
     }
 
     private String globalZoneBlock(String zone) {

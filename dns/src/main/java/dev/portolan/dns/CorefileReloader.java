@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A background task that polls the Corefile and applies changes, including changes to imported files and variables. If the new Corefile is invalid, the error is logged and the old configuration stays active.
+ * A background task that polls the Corefile and applies changes, including changes to imported
+ * files and variables. If the new Corefile is invalid, the error is logged and the old
+ * configuration stays active.
  */
 final class CorefileReloader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CorefileReloader.class);
@@ -48,8 +50,9 @@ final class CorefileReloader implements AutoCloseable {
     }
 
     /**
- * Starts polling. Returns empty if the Corefile did not come from a file or has no {@code reload} directive.
- */
+     * Starts polling. Returns empty if the Corefile did not come from a file or has no {@code
+     * reload} directive.
+     */
     static Optional<CorefileReloader> start(
             Corefile corefile,
             CorefileServer server,
@@ -88,12 +91,12 @@ final class CorefileReloader implements AutoCloseable {
 
     private Duration nextDelay(ReloadSchedule reload) {
         long jitterMillis = reload.jitter().toMillis();
-        return reload.interval().plusMillis(jitterMillis == 0 ? 0 : random.nextLong(-jitterMillis, jitterMillis + 1));
+        return reload.interval()
+                .plusMillis(
+                        jitterMillis == 0 ? 0 : random.nextLong(-jitterMillis, jitterMillis + 1));
     }
 
-    /**
- * Applies the Corefile if its digest differs from that of the last attempt.
- */
+    /** Applies the Corefile if its digest differs from that of the last attempt. */
     void reloadIfChanged() {
         try {
             Corefile corefile = Corefile.read(path);

@@ -9,11 +9,14 @@ import java.util.Optional;
 
 /**
  * The DNS server settings that are not part of the Corefile.
+ *
  * @param dnsPort the port for server blocks whose key has none
  * @param host the listen address for server blocks without {@code bind}; empty for all addresses
- * @param near the member cluster closest to this node, if any; its measured latencies apply to clients outside all members
+ * @param near the member cluster closest to this node, if any; its measured latencies apply to
+ *     clients outside all members
  * @param udp the protection against UDP queries with a spoofed source address
- * @param slowStart the traffic ramp-up for a member cluster that has just recovered or started to serve
+ * @param slowStart the traffic ramp-up for a member cluster that has just recovered or started to
+ *     serve
  */
 public record DnsOptions(
         int dnsPort,
@@ -23,16 +26,12 @@ public record DnsOptions(
         SlowStart slowStart) {
     public static final DnsOptions DEFAULT = new DnsOptions(53, "", Optional.empty());
 
-    /**
- * Creates options without UDP protection, as in CoreDNS.
- */
+    /** Creates options without UDP protection, as in CoreDNS. */
     public DnsOptions(int dnsPort, String host, Optional<ClusterName> near) {
         this(dnsPort, host, near, UdpSettings.DEFAULT);
     }
 
-    /**
- * Creates options with the default slow start.
- */
+    /** Creates options with the default slow start. */
     public DnsOptions(int dnsPort, String host, Optional<ClusterName> near, UdpSettings udp) {
         this(dnsPort, host, near, udp, SlowStart.DEFAULT);
     }

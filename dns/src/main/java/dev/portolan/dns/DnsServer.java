@@ -7,8 +7,8 @@ import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.kubernetes.KubernetesSource;
 import dev.portolan.dns.plugin.PluginServices;
-import dev.portolan.dns.server.InProcessResponder;
 import dev.portolan.dns.server.CorefileServer;
+import dev.portolan.dns.server.InProcessResponder;
 import dev.portolan.model.resource.ResourceStore;
 
 import io.micrometer.core.instrument.Gauge;
@@ -27,24 +27,29 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * The entry point of the DNS server. Serves a Corefile from this node's copy of the federation's state, and keeps answering from the last service catalog if the control cluster is unavailable.
+ * The entry point of the DNS server. Serves a Corefile from this node's copy of the federation's
+ * state, and keeps answering from the last service catalog if the control cluster is unavailable.
  */
 public final class DnsServer implements AutoCloseable {
     private final CorefileServer server;
     private final CatalogInformer feed;
     private final Optional<CorefileReloader> reloader;
 
-    private DnsServer(CorefileServer server, CatalogInformer feed, Optional<CorefileReloader> reloader) {
+    private DnsServer(
+            CorefileServer server, CatalogInformer feed, Optional<CorefileReloader> reloader) {
         this.server = server;
         this.feed = feed;
         this.reloader = reloader;
     }
 
     /**
- * Opens all listeners and starts to watch the store. Cluster set queries get SERVFAIL until the store has been read once. A Corefile that came from a file and has the {@code reload} directive is reloaded when it changes.
- * @throws dev.portolan.dns.corefile.CorefileException with all errors in the Corefile
- * @throws IOException if an address cannot be bound
- */
+     * Opens all listeners and starts to watch the store. Cluster set queries get SERVFAIL until the
+     * store has been read once. A Corefile that came from a file and has the {@code reload}
+     * directive is reloaded when it changes.
+     *
+     * @throws dev.portolan.dns.corefile.CorefileException with all errors in the Corefile
+     * @throws IOException if an address cannot be bound
+     */
     public static DnsServer start(
             DnsOptions options,
             Corefile corefile,
@@ -53,12 +58,14 @@ public final class DnsServer implements AutoCloseable {
             InstantSource clock,
             RandomGenerator random)
             throws IOException {
-        return start(options, corefile, CatalogListWatcher.forStore(store), registry, clock, random);
+        return start(
+                options, corefile, CatalogListWatcher.forStore(store), registry, clock, random);
     }
 
     /**
- * Starts a server that builds its service catalog from {@code objects} instead of a local store.
- */
+     * Starts a server that builds its service catalog from {@code objects} instead of a local
+     * store.
+     */
     public static DnsServer start(
             DnsOptions options,
             Corefile corefile,
@@ -70,9 +77,7 @@ public final class DnsServer implements AutoCloseable {
         return start(options, corefile, objects, KubernetesSource.NONE, registry, clock, random);
     }
 
-    /**
- * Starts a server whose {@code kubernetes} plugin reads its objects from {@code clusters}.
- */
+    /** Starts a server whose {@code kubernetes} plugin reads its objects from {@code clusters}. */
     public static DnsServer start(
             DnsOptions options,
             Corefile corefile,
@@ -84,7 +89,14 @@ public final class DnsServer implements AutoCloseable {
             throws IOException {
         CatalogInformer feed = CatalogInformer.start(objects, options.slowStart(), clock);
         try {
-            var services = new PluginServices(feed, options.externalClientLocation(), registry, clock, random, clusters);
+            var services =
+                    new PluginServices(
+                            feed,
+                            options.externalClientLocation(),
+                            registry,
+                            clock,
+                            random,
+                            clusters);
             CorefileServer server =
                     CorefileServer.start(
                             corefile, services, options.dnsPort(), options.host(), options.udp());
@@ -98,8 +110,9 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
- * Validates a Corefile without opening sockets. Returns all errors, or an empty list if it is valid.
- */
+     * Validates a Corefile without opening sockets. Returns all errors, or an empty list if it is
+     * valid.
+     */
     public static List<CorefileProblem> check(Corefile corefile, DnsOptions options) {
         var services =
                 new PluginServices(
@@ -112,8 +125,9 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
- * Returns the bound addresses by listener label, such as {@code dns://:53} or {@code tls://:853}.
- */
+     * Returns the bound addresses by listener label, such as {@code dns://:53} or {@code
+     * tls://:853}.
+     */
     public Map<String, InetSocketAddress> addresses() {
         return server.boundAddresses().entrySet().stream()
                 .collect(
@@ -121,18 +135,17 @@ public final class DnsServer implements AutoCloseable {
                                 e -> e.getKey().toString(), Map.Entry::getValue));
     }
 
-    /**
- * Returns the startup banner, with one line per zone: {@code example.org.:53 on 192.0.2.1}.
- */
+    /** Returns the startup banner, with one line per zone: {@code example.org.:53 on 192.0.2.1}. */
     public String banner() {
         return server.banner();
     }
 
     /**
- * Returns a responder that answers like the given listener but bypasses its sockets.
- * @param listener a key of {@link #addresses}
- * @throws IllegalArgumentException if there is no such listener
- */
+     * Returns a responder that answers like the given listener but bypasses its sockets.
+     *
+     * @param listener a key of {@link #addresses}
+     * @throws IllegalArgumentException if there is no such listener
+     */
     public InProcessResponder inProcessResponder(String listener) {
         return server.boundAddresses().keySet().stream()
                 .filter(address -> address.toString().equals(listener))
@@ -142,36 +155,32 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
- * Returns the HTTP addresses of {@code health}, {@code ready} and {@code prometheus} by plugin name.
- */
+     * Returns the HTTP addresses of {@code health}, {@code ready} and {@code prometheus} by plugin
+     * name.
+     */
     public Map<String, InetSocketAddress> httpAddresses() {
         return server.httpAddresses();
     }
 
-    /**
- * Returns the service catalog in use, to explain answers or to check this node's revision.
- */
+    /** Returns the service catalog in use, to explain answers or to check this node's revision. */
     public CatalogSource catalog() {
         return feed;
     }
 
     /**
- * Returns true if the active Corefile serves federation records. If not, the control cluster need not be watched.
- */
+     * Returns true if the active Corefile serves federation records. If not, the control cluster
+     * need not be watched.
+     */
     public boolean isFederated() {
         return server.context().isFederated();
     }
 
-    /**
- * Returns the names of the plugins that are not ready.
- */
+    /** Returns the names of the plugins that are not ready. */
     public List<String> unreadyPlugins() {
         return server.context().unreadyPlugins();
     }
 
-    /**
- * Stops the server after the Corefile's {@code lameduck} period.
- */
+    /** Stops the server after the Corefile's {@code lameduck} period. */
     @Override
     public void close() {
         reloader.ifPresent(CorefileReloader::close);
@@ -194,7 +203,8 @@ public final class DnsServer implements AutoCloseable {
                                         ? feed.staleness().toMillis() / 1000.0
                                         : 0)
                 .description(
-                        "Time since a quorum last confirmed the service catalog; 0 if it is current or the Corefile does not use it.")
+                        "Time since a quorum last confirmed the service catalog; 0 if it is current"
+                                + " or the Corefile does not use it.")
                 .register(registry);
     }
 

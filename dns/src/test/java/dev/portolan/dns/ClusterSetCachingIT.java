@@ -30,7 +30,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Repeats queries from several member clusters, and checks that caching never returns a stale answer or one meant for another cluster.
+ * Repeats queries from several member clusters, and checks that caching never returns a stale
+ * answer or one meant for another cluster.
  */
 @Timeout(60)
 class ClusterSetCachingIT {
@@ -49,7 +50,8 @@ class ClusterSetCachingIT {
 
     @BeforeEach
     void start() throws IOException {
-        federation.member("fra", "127.20.1.0/24", true, "lon=12 tyo=230")
+        federation
+                .member("fra", "127.20.1.0/24", true, "lon=12 tyo=230")
                 .member("tyo", "127.20.3.0/24", true, "fra=230 lon=220")
                 .member("lon", "127.20.2.0/24", true, "fra=12 tyo=220")
                 .export("boutique", "cart")
@@ -86,7 +88,9 @@ class ClusterSetCachingIT {
             for (int i = 0; i < 5; i++) {
                 assertThat(resolve(FRANKFURT, CART)).containsExactly("127.20.1.10", "127.20.3.10");
             }
-            assertThat(resolve(TOKYO, CART)).as("the import address in Tokyo").containsExactly("10.41.0.7");
+            assertThat(resolve(TOKYO, CART))
+                    .as("the import address in Tokyo")
+                    .containsExactly("10.41.0.7");
             assertThat(resolve(LONDON, CART)).containsExactly("127.20.1.10", "127.20.3.10");
         }
         assertThat(count("coredns_dns_requests")).isEqualTo(35);
@@ -99,20 +103,24 @@ class ClusterSetCachingIT {
         warmCache(FRANKFURT, CART);
         federation.clusterIp("boutique", "cart", "fra", "", "127.20.1.11", 1);
         await().atMost(TIMEOUT)
-                .until(() -> resolve(FRANKFURT, CART).equals(List.of("127.20.1.11", "127.20.3.10")));
+                .until(() ->
+                        resolve(FRANKFURT, CART).equals(List.of("127.20.1.11", "127.20.3.10")));
 
         warmCache(FRANKFURT, CART);
         federation.member("fra", "127.20.1.0/24", false, "");
-        await().atMost(TIMEOUT).until(() -> resolve(FRANKFURT, CART).equals(List.of("127.20.3.10")));
+        await().atMost(TIMEOUT)
+                .until(() -> resolve(FRANKFURT, CART).equals(List.of("127.20.3.10")));
     }
 
     @Test
     void newServiceInvalidatesCachedNxdomain() throws IOException {
         warmCache(FRANKFURT, NEW_SERVICE);
         assertThat(resolve(FRANKFURT, NEW_SERVICE)).isEmpty();
-        federation.export("boutique", "new")
+        federation
+                .export("boutique", "new")
                 .clusterIp("boutique", "new", "fra", "10.41.0.9", "127.20.1.10", 1);
-        await().atMost(TIMEOUT).until(() -> resolve(FRANKFURT, NEW_SERVICE).equals(List.of("10.41.0.9")));
+        await().atMost(TIMEOUT)
+                .until(() -> resolve(FRANKFURT, NEW_SERVICE).equals(List.of("10.41.0.9")));
     }
 
     private void warmCache(String client, String name) throws IOException {

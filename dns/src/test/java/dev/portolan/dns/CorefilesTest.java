@@ -20,16 +20,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Tests the validation of complete Corefiles, both real-world and invalid ones.
- */
+/** Tests the validation of complete Corefiles, both real-world and invalid ones. */
 class CorefilesTest {
     static boolean corefilesAvailable() {
         return ConformanceCases.sharedPath("data/corefiles").isPresent();
     }
 
     static List<Path> corefiles() throws IOException {
-        try (Stream<Path> files = Files.list(ConformanceCases.sharedPath("data/corefiles").orElseThrow())) {
+        try (Stream<Path> files =
+                Files.list(ConformanceCases.sharedPath("data/corefiles").orElseThrow())) {
             return files.filter(file -> file.toString().endsWith(".Corefile")).sorted().toList();
         }
     }
@@ -103,7 +102,8 @@ class CorefilesTest {
     void builtInCorefileIsValid() {
         var anyPort = new HostPort("127.0.0.1", 0);
         Corefile corefile =
-                new BuiltInCorefile(anyPort, anyPort, anyPort, anyPort).corefile(List.of("example.org"));
+                new BuiltInCorefile(anyPort, anyPort, anyPort, anyPort)
+                        .corefile(List.of("example.org"));
 
         assertThat(DnsServer.check(corefile, DnsOptions.DEFAULT)).isEmpty();
         assertThat(corefile.blocks()).hasSize(2);
@@ -129,8 +129,7 @@ class CorefilesTest {
     }
 
     @Test
-    void digestCoversImportsButNotComments(@TempDir Path directory)
-            throws IOException {
+    void digestCoversImportsButNotComments(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("Corefile");
         Path imported = directory.resolve("part.conf");
         Files.writeString(imported, "whoami\n");

@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import dev.portolan.dns.conformance.ConformanceCases;
-import dev.portolan.dns.fixture.PrometheusScraper;
 import dev.portolan.dns.fixture.DnsTestServers;
 import dev.portolan.dns.fixture.DnsTools;
+import dev.portolan.dns.fixture.PrometheusScraper;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -25,9 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Checks that a Grafana dashboard for CoreDNS works with this server's metrics.
- */
+/** Checks that a Grafana dashboard for CoreDNS works with this server's metrics. */
 @Timeout(120)
 @EnabledIf("dashboardAvailable")
 class DashboardsIT {
@@ -57,7 +55,9 @@ class DashboardsIT {
         try (DnsServer server =
                         DnsTestServers.start(
                                 COREFILE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
-                var prometheus = PrometheusScraper.start(server.httpAddresses().get("prometheus"), directory)) {
+                var prometheus =
+                        PrometheusScraper.start(
+                                server.httpAddresses().get("prometheus"), directory)) {
             int port = server.addresses().values().iterator().next().getPort();
             for (String expression : panelQueries) {
                 await().atMost(Duration.ofSeconds(60))
@@ -72,9 +72,7 @@ class DashboardsIT {
         }
     }
 
-    /**
- * Generates traffic, because a rate needs the counters to change between two scrapes.
- */
+    /** Generates traffic, because a rate needs the counters to change between two scrapes. */
     private static void sendQueries(int port) throws Exception {
         assertThat(DnsTools.dig(port, "+dnssec", "+short", "www.example.org"))
                 .containsExactly("192.0.2.1");
@@ -82,9 +80,7 @@ class DashboardsIT {
                 .containsExactly("192.0.2.1");
     }
 
-    /**
- * Returns the PromQL queries of all panels, matching every job, cluster and instance.
- */
+    /** Returns the PromQL queries of all panels, matching every job, cluster and instance. */
     private static List<String> panelQueries() throws IOException {
         JsonNode dashboard =
                 new ObjectMapper()

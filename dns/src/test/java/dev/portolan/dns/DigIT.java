@@ -29,9 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Tests cluster set DNS end to end with {@code dig}.
- */
+/** Tests cluster set DNS end to end with {@code dig}. */
 @Timeout(60)
 class DigIT {
     private static final String COREFILE =

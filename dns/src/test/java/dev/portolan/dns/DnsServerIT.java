@@ -34,9 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Tests startup, Corefile reloads and forwarding over real sockets.
- */
+/** Tests startup, Corefile reloads and forwarding over real sockets. */
 @Timeout(60)
 class DnsServerIT {
     @TempDir Path directory;
@@ -146,7 +144,8 @@ class DnsServerIT {
             assertThat(cached.getSection(Section.ANSWER).getFirst().getName().toString())
                     .isEqualTo("CART.boutique.svc.clusterset.local.");
 
-            Message missing = query(port(forwarder), "nobody.boutique.svc.clusterset.local.", false);
+            Message missing =
+                    query(port(forwarder), "nobody.boutique.svc.clusterset.local.", false);
             assertThat(missing.getRcode()).isEqualTo(Rcode.NXDOMAIN);
             assertThat(registry.scrape())
                     .contains("coredns_cache_hits_total{")
@@ -188,7 +187,9 @@ class DnsServerIT {
                         () -> Instant.EPOCH,
                         new SplittableRandom(1))) {
             assertThat(waiting.unreadyPlugins()).containsExactly("portolan");
-            assertThat(query(port(waiting), "cart.boutique.svc.clusterset.local.", false).getRcode())
+            assertThat(
+                            query(port(waiting), "cart.boutique.svc.clusterset.local.", false)
+                                    .getRcode())
                     .isEqualTo(Rcode.SERVFAIL);
         }
     }

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestStore;
+import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.dns.fixture.ExternalNameServer;
 import dev.portolan.dns.fixture.SignedTestZone;
-import dev.portolan.dns.fixture.DnsTools;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -28,16 +28,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/**
- * Validates this server's DNSSEC responses with delv and with BIND as a recursive resolver.
- */
+/** Validates this server's DNSSEC responses with delv and with BIND as a recursive resolver. */
 @Timeout(180)
 class DnssecValidationIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    /**
- * The expected delv result for each query.
- */
+    /** The expected delv result for each query. */
     private static final String VERDICTS =
             """
             example              SOA    valid
@@ -124,8 +120,9 @@ class DnssecValidationIT {
     }
 
     /**
- * Serves the child zones on a second address, so that the resolver must follow referrals. BIND uses the same destination port for all servers.
- */
+     * Serves the child zones on a second address, so that the resolver must follow referrals. BIND
+     * uses the same destination port for all servers.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"", "strict"})
     void validatingResolverFollowsReferrals(String strict) throws Exception {
@@ -153,7 +150,11 @@ class DnssecValidationIT {
                     file %4$s
                 }
                 """
-                                .formatted(port, directory, strict, zone.sign(SignedTestZone.DenialMethod.NSEC3))
+                                .formatted(
+                                        port,
+                                        directory,
+                                        strict,
+                                        zone.sign(SignedTestZone.DenialMethod.NSEC3))
                         + childZoneBlocks(zone, port, "127.0.0.2");
         Files.writeString(directory.resolve("hints"), ". 300 NS ns.\nns. 300 A 127.0.0.1\n");
         try (DnsServer server = startServer(corefile);
@@ -177,7 +178,11 @@ class DnssecValidationIT {
                                 zone "." { type hint; file "hints"; };
                                 %3$s
                                 """
-                                        .formatted(directory, port, zone.trustAnchor("example"), resolverPort))) {
+                                        .formatted(
+                                                directory,
+                                                port,
+                                                zone.trustAnchor("example"),
+                                                resolverPort))) {
             assertThat(server.addresses()).hasSize(2);
             await().atMost(TIMEOUT)
                     .untilAsserted(() ->
@@ -187,11 +192,13 @@ class DnssecValidationIT {
             assertThat(resolve(resolverPort, "www.secure.example", "A"))
                     .as(resolver.log())
                     .contains("status: NOERROR", " ad;", "192.0.2.77");
-            assertThat(resolve(resolverPort, "no.secure.example", "A")).contains("status: NOERROR", " ad;");
+            assertThat(resolve(resolverPort, "no.secure.example", "A"))
+                    .contains("status: NOERROR", " ad;");
             assertThat(resolve(resolverPort, "www.insecure.example", "A"))
                     .contains("status: NOERROR", "192.0.2.77")
                     .doesNotContain(" ad;");
-            assertThat(resolve(resolverPort, "nothing.example", "A")).contains("status: NXDOMAIN", " ad;");
+            assertThat(resolve(resolverPort, "nothing.example", "A"))
+                    .contains("status: NXDOMAIN", " ad;");
         }
     }
 
@@ -209,9 +216,10 @@ class DnssecValidationIT {
     }
 
     /**
- * Runs delv for each query and returns the results in the format of {@link #VERDICTS}.
- * @param plugins the Corefile directives that serve the zone
- */
+     * Runs delv for each query and returns the results in the format of {@link #VERDICTS}.
+     *
+     * @param plugins the Corefile directives that serve the zone
+     */
     private String verdicts(SignedTestZone zone, String plugins) throws Exception {
         int port = ExternalNameServer.freePort();
         Path anchors = Files.writeString(directory.resolve("anchors"), zone.trustAnchor("example"));

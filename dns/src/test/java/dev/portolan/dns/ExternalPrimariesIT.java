@@ -25,7 +25,8 @@ import java.time.InstantSource;
 import java.util.SplittableRandom;
 
 /**
- * Tests this server as a secondary of BIND, NSD and Knot: AXFR, then NOTIFY and IXFR, all signed with TSIG.
+ * Tests this server as a secondary of BIND, NSD and Knot: AXFR, then NOTIFY and IXFR, all signed
+ * with TSIG.
  */
 @Timeout(120)
 class ExternalPrimariesIT {

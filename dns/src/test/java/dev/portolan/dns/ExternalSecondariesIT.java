@@ -28,7 +28,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Tests BIND, NSD and Knot as secondaries of a file zone and of the cluster set zone: AXFR, then NOTIFY and IXFR, all signed with TSIG.
+ * Tests BIND, NSD and Knot as secondaries of a file zone and of the cluster set zone: AXFR, then
+ * NOTIFY and IXFR, all signed with TSIG.
  */
 @Timeout(120)
 class ExternalSecondariesIT {
@@ -47,11 +48,13 @@ class ExternalSecondariesIT {
         port = ExternalNameServer.freePort();
         secondaryPort = ExternalNameServer.freePort();
         writeZone(1);
-        federation.member("fra", "10.20.0.0/16", true, "")
+        federation
+                .member("fra", "10.20.0.0/16", true, "")
                 .export("boutique", "cart")
                 .clusterIp("boutique", "cart", "fra", "10.41.0.7", "192.0.2.10", 2);
         for (int i = 0; i < 20; i++) {
-            federation.export("boutique", "shop" + i)
+            federation
+                    .export("boutique", "shop" + i)
                     .headless("boutique", "shop" + i, "fra", "10.20.1." + i + " pod");
         }
         primary =
@@ -246,7 +249,8 @@ class ExternalSecondariesIT {
 
     private void awaitAnswer(String name, String address) {
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(querySecondary(name, "A")).containsExactly(address));
+                .untilAsserted(
+                        () -> assertThat(querySecondary(name, "A")).containsExactly(address));
     }
 
     private List<String> querySecondary(String name, String type) throws Exception {

@@ -3,8 +3,8 @@ package dev.portolan.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.DnsTcpClient;
+import dev.portolan.dns.fixture.DnsTestStore;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -28,7 +28,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Tests a name with 100,000 addresses. A response holds as many as fit, and a zone transfer holds all.
+ * Tests a name with 100,000 addresses. A response holds as many as fit, and a zone transfer holds
+ * all.
  */
 @Timeout(120)
 class HugeAnswerIT {

@@ -26,9 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Runs kubeadm's default Corefile unmodified and queries the server with dig.
- */
+/** Runs kubeadm's default Corefile unmodified and queries the server with dig. */
 @Timeout(60)
 class KubeadmCorefileIT {
     private static final String COREFILE =
@@ -58,9 +56,7 @@ class KubeadmCorefileIT {
             }
             """;
 
-    /**
- * An unusual loopback address, to avoid a conflict with a local resolver.
- */
+    /** An unusual loopback address, to avoid a conflict with a local resolver. */
     private static final String ADDRESS = "127.53.0.10";
 
     private static DnsServer server;
@@ -127,9 +123,7 @@ class KubeadmCorefileIT {
                         line -> line.startsWith("cluster.local. 30 IN SOA ns.dns.cluster.local."));
     }
 
-    /**
- * Returns dig's output lines with whitespace collapsed.
- */
+    /** Returns dig's output lines with whitespace collapsed. */
     private static List<String> dig(String... args) throws Exception {
         List<String> command =
                 new ArrayList<>(List.of("@" + ADDRESS, "+time=5", "+tries=1", "+nocookie"));

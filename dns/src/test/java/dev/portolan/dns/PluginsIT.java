@@ -39,9 +39,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Tests the plugins whose behavior is visible only over real sockets.
- */
+/** Tests the plugins whose behavior is visible only over real sockets. */
 @Timeout(60)
 class PluginsIT {
     private final PrometheusMeterRegistry registry =
@@ -179,7 +177,8 @@ class PluginsIT {
     @Test
     void metricsIncludeDigestOfActiveCorefile() throws Exception {
         DnsServer server = start(".:0", "prometheus 127.0.0.1:0\nreload\nwhoami");
-        URI metricsUri = URI.create("http:/" + server.httpAddresses().get("prometheus") + "/metrics");
+        URI metricsUri =
+                URI.create("http:/" + server.httpAddresses().get("prometheus") + "/metrics");
         try (HttpClient http = HttpClient.newHttpClient()) {
             assertThat(
                             http.send(
@@ -239,7 +238,8 @@ class PluginsIT {
         int ownPort = freePort();
         DnsServer server = start(".:" + ownPort, "loop\nforward . 127.0.0.1:" + ownPort);
 
-        await().atMost(Duration.ofSeconds(20)).until(() -> server.unreadyPlugins().contains("loop"));
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> server.unreadyPlugins().contains("loop"));
         assertThat(resolver(false).send(query("www.example.org.")).getRcode())
                 .isEqualTo(Rcode.REFUSED);
     }

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestStore;
-import dev.portolan.dns.fixture.ExternalNameServer;
 import dev.portolan.dns.fixture.DnsTools;
+import dev.portolan.dns.fixture.ExternalNameServer;
 import dev.portolan.dns.server.UdpSettings;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -30,9 +30,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * Tests DNS extensions with dig and kdig, and DNS cookie interoperability with BIND.
- */
+/** Tests DNS extensions with dig and kdig, and DNS cookie interoperability with BIND. */
 @Timeout(120)
 class ProtocolExtensionsIT {
     private static final String SECRET = "e5e973e5a6b2a43f48e7dc849e37bfcf";
@@ -54,8 +52,9 @@ class ProtocolExtensionsIT {
             """;
 
     /**
- * One case per line: a dig or kdig command, and a pattern that its output must match. A leading {@code !} negates the pattern.
- */
+     * One case per line: a dig or kdig command, and a pattern that its output must match. A leading
+     * {@code !} negates the pattern.
+     */
     private static final String CASES =
             """
             dig  +nsid example.org SOA               | NSID: .*"ns1"
@@ -160,9 +159,7 @@ class ProtocolExtensionsIT {
         }
     }
 
-    /**
- * If both servers share an address, a client can present one server's cookie to the other.
- */
+    /** If both servers share an address, a client can present one server's cookie to the other. */
     @Test
     void cookiesInteroperateWithBind() throws Exception {
         int port = ExternalNameServer.freePort();
@@ -200,7 +197,8 @@ class ProtocolExtensionsIT {
                                     .as(bind.log())
                                     .contains("NOERROR"));
 
-            String ownCookie = cookie(runClient(port, "dig", "+tcp", "+cookie", "example.org", "SOA"));
+            String ownCookie =
+                    cookie(runClient(port, "dig", "+tcp", "+cookie", "example.org", "SOA"));
             assertThat(
                             runClient(
                                     peerPort,
@@ -213,7 +211,14 @@ class ProtocolExtensionsIT {
 
             String bindCookie = cookie(runClient(peerPort, "dig", "+cookie", "example.org", "SOA"));
             for (int i = 0; i < 5; i++) {
-                assertThat(runClient(port, "dig", "+ignore", "+cookie=" + bindCookie, "example.org", "SOA"))
+                assertThat(
+                                runClient(
+                                        port,
+                                        "dig",
+                                        "+ignore",
+                                        "+cookie=" + bindCookie,
+                                        "example.org",
+                                        "SOA"))
                         .as("a valid cookie bypasses the rate limit")
                         .contains("status: NOERROR", "ANSWER: 1");
             }

@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tests {@code rewrite}, {@code template} and {@code view} together. Legacy names are rewritten to names that encode an IP address, and a view matches on the client's address.
+ * Tests {@code rewrite}, {@code template} and {@code view} together. Legacy names are rewritten to
+ * names that encode an IP address, and a view matches on the client's address.
  */
 class RewriteTemplateIT {
     private static final String COREFILE =
@@ -53,7 +54,9 @@ class RewriteTemplateIT {
 
     @BeforeEach
     void start() throws IOException {
-        server = DnsTestServers.start(COREFILE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+        server =
+                DnsTestServers.start(
+                        COREFILE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
     }
 
     @AfterEach
@@ -91,9 +94,7 @@ class RewriteTemplateIT {
                 .anyMatch(line -> line.contains("status: NXDOMAIN"));
     }
 
-    /**
- * Returns dig's output lines with whitespace collapsed.
- */
+    /** Returns dig's output lines with whitespace collapsed. */
     private List<String> dig(String... args) throws Exception {
         int port = server.addresses().get("dns://127.0.0.1:0").getPort();
         List<String> command =

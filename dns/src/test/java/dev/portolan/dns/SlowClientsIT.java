@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.portolan.dns.corefile.Corefile;
+import dev.portolan.dns.fixture.DnsTcpClient;
 import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.fixture.DnsTestStore;
-import dev.portolan.dns.fixture.DnsTcpClient;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -45,7 +45,8 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Tests slowloris clients, which send single bytes and never complete a query. The server must disconnect them and keep serving others.
+ * Tests slowloris clients, which send single bytes and never complete a query. The server must
+ * disconnect them and keep serving others.
  */
 @Timeout(180)
 class SlowClientsIT {
@@ -58,17 +59,11 @@ class SlowClientsIT {
     private SSLContext tls;
     private DnsServer server;
 
-    /**
- * The start of a request. After it, the client repeats the last byte forever.
- */
+    /** The start of a request. After it, the client repeats the last byte forever. */
     enum PartialRequest {
-        /**
- * A length prefix and the start of a DNS header.
- */
+        /** A length prefix and the start of a DNS header. */
         DNS("dns", "\u00ff\u00ff\0\1\1\0"),
-        /**
- * The start of a 16 KB TLS handshake.
- */
+        /** The start of a 16 KB TLS handshake. */
         TLS_HANDSHAKE("tls", "\u0016\3\1@\0\1\0?\u00fc\3\3"),
         HTTP_HEADER("https", "GET /dns-query HTTP/1.1\r\nx: y"),
         HTTP_BODY("https", "POST /dns-query HTTP/1.1\r\nhost: a\r\ncontent-length: 9999\r\n\r\n");
@@ -82,7 +77,8 @@ class SlowClientsIT {
         }
 
         byte[] bytes(int round) {
-            return (round == 0 ? prefix : prefix.substring(prefix.length() - 1)).getBytes(ISO_8859_1);
+            return (round == 0 ? prefix : prefix.substring(prefix.length() - 1))
+                    .getBytes(ISO_8859_1);
         }
     }
 
@@ -130,14 +126,16 @@ class SlowClientsIT {
     @EnumSource
     void disconnectsSlowClients(PartialRequest request) throws Exception {
         for (int i = 0; i < 20; i++) {
-            slowClients.add(request.scheme.equals("https") ? connectTls() : connect(request.scheme));
+            slowClients.add(
+                    request.scheme.equals("https") ? connectTls() : connect(request.scheme));
         }
         var rounds = new AtomicInteger();
         await().atMost(Duration.ofSeconds(100))
                 .pollInterval(SEND_INTERVAL)
                 .until(() -> {
                     int round = rounds.getAndIncrement();
-                    return slowClients.stream().noneMatch(socket -> isOpenAfterWrite(socket, request.bytes(round)));
+                    return slowClients.stream()
+                            .noneMatch(socket -> isOpenAfterWrite(socket, request.bytes(round)));
                 });
         assertThat(query("dns").getHeader().getID()).isEqualTo(7);
     }
@@ -151,9 +149,7 @@ class SlowClientsIT {
         assertThat(query("dns").getHeader().getID()).isEqualTo(7);
     }
 
-    /**
- * Writes bytes and returns true if the server has not closed the connection.
- */
+    /** Writes bytes and returns true if the server has not closed the connection. */
     private static boolean isOpenAfterWrite(Socket socket, byte[] next) {
         try {
             socket.getOutputStream().write(next);
@@ -171,8 +167,9 @@ class SlowClientsIT {
     }
 
     /**
- * Connects with retries, because on a busy machine the handshake can exceed the server's read timeout.
- */
+     * Connects with retries, because on a busy machine the handshake can exceed the server's read
+     * timeout.
+     */
     private Socket connectTls() throws IOException {
         while (true) {
             var socket =

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestFederation;
 import dev.portolan.dns.fixture.DnsTestStore;
-import dev.portolan.dns.fixture.PrometheusScraper;
 import dev.portolan.dns.fixture.DnsTools;
+import dev.portolan.dns.fixture.PrometheusScraper;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -28,9 +28,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Tests the server with unmodified clients: libc, nslookup, dnsperf and Prometheus.
- */
+/** Tests the server with unmodified clients: libc, nslookup, dnsperf and Prometheus. */
 @Timeout(120)
 class StandardClientsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -56,10 +54,20 @@ class StandardClientsIT {
     @Test
     void nslookupResolvesServices() throws Exception {
         String port = "-port=" + port();
-        assertThat(DnsTools.run("nslookup", port, "cart.boutique.svc.clusterset.local", "127.0.0.1"))
+        assertThat(
+                        DnsTools.run(
+                                "nslookup",
+                                port,
+                                "cart.boutique.svc.clusterset.local",
+                                "127.0.0.1"))
                 .containsPattern(
                         "Name:\\s+cart.boutique.svc.clusterset.local\nAddress: 127.20.1.10");
-        assertThat(DnsTools.run("nslookup", port, "none.boutique.svc.clusterset.local", "127.0.0.1"))
+        assertThat(
+                        DnsTools.run(
+                                "nslookup",
+                                port,
+                                "none.boutique.svc.clusterset.local",
+                                "127.0.0.1"))
                 .contains("** server can't find none.boutique.svc.clusterset.local: NXDOMAIN");
         assertThat(DnsTools.run("nslookup", port, "-type=NS", "clusterset.local", "127.0.0.1"))
                 .contains("nameserver = ns.dns.clusterset.local.");
@@ -68,8 +76,8 @@ class StandardClientsIT {
     }
 
     /**
- * Uses a pod's search list. The server must listen on port 53 because libc supports no other.
- */
+     * Uses a pod's search list. The server must listen on port 53 because libc supports no other.
+     */
     @Test
     void libcResolvesServicesThroughSearchList() throws Exception {
         ExternalPrograms.require("bash");
@@ -99,7 +107,8 @@ class StandardClientsIT {
 
     private static String getent(Path file, String name) throws Exception {
         String script = "mount --bind \"$0\" /etc/resolv.conf && getent ahostsv4 \"$1\"";
-        String output = DnsTools.run("unshare", "--mount", "bash", "-c", script, file.toString(), name);
+        String output =
+                DnsTools.run("unshare", "--mount", "bash", "-c", script, file.toString(), name);
         return output.lines().findFirst().map(line -> line.split("\\s+")[0]).orElse("");
     }
 
@@ -139,7 +148,8 @@ class StandardClientsIT {
                 DnsTools.dig(
                         server.addresses().values().iterator().next().getPort(),
                         "cart.boutique.svc.clusterset.local");
-        try (var prometheus = PrometheusScraper.start(server.httpAddresses().get("prometheus"), directory)) {
+        try (var prometheus =
+                PrometheusScraper.start(server.httpAddresses().get("prometheus"), directory)) {
             await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.fixture.DnsOverGrpc;
+import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.model.fixture.ExternalPrograms;
@@ -45,9 +45,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * Tests DNS over TLS, HTTPS and gRPC with real clients.
- */
+/** Tests DNS over TLS, HTTPS and gRPC with real clients. */
 @Timeout(90)
 class TransportsIT {
     @TempDir Path directory;
@@ -84,7 +82,8 @@ class TransportsIT {
     void curlGetsAndPostsOverBothVersionsOfHttp() throws Exception {
         byte[] query = query().toWire();
         Path file = Files.write(directory.resolve("query"), query);
-        String queryString = "?dns=" + Base64.getUrlEncoder().withoutPadding().encodeToString(query);
+        String queryString =
+                "?dns=" + Base64.getUrlEncoder().withoutPadding().encodeToString(query);
 
         assertThat(curl("/dns-query" + queryString, "--http1.1"))
                 .isEqualTo("1.1 200 application/dns-message max-age=77");
@@ -223,8 +222,9 @@ class TransportsIT {
     }
 
     /**
- * Runs curl and returns the HTTP version, status, content type and cache control. Saves the body in the file {@code reply}.
- */
+     * Runs curl and returns the HTTP version, status, content type and cache control. Saves the
+     * body in the file {@code reply}.
+     */
     private String curl(String path, String... extra) throws Exception {
         String[] args = {
             "--silent",
@@ -270,8 +270,8 @@ class TransportsIT {
     }
 
     /**
- * Encodes a {@code DnsPacket} by hand: the tag of field 1, a one-byte length, and the message.
- */
+     * Encodes a {@code DnsPacket} by hand: the tag of field 1, a one-byte length, and the message.
+     */
     private static byte[] packet(byte[] message) {
         byte[] packet = new byte[message.length + 2];
         packet[0] = 10;
@@ -280,9 +280,7 @@ class TransportsIT {
         return packet;
     }
 
-    /**
- * Calls a gRPC method and returns the DNS message in its response.
- */
+    /** Calls a gRPC method and returns the DNS message in its response. */
     private byte[] call(String method, byte[] packet) throws Exception {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress("localhost", port("grpc"))

@@ -3,8 +3,8 @@ package dev.portolan.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.DnsTcpClient;
+import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.server.UdpSettings;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -31,14 +31,13 @@ class UdpAmplificationIT {
     private static final int QUERIES = 5000;
     private static final int REPLIES_PER_SECOND = 20;
 
-    /**
- * The number of queries sent between reads. Small enough not to overflow a socket buffer.
- */
+    /** The number of queries sent between reads. Small enough not to overflow a socket buffer. */
     private static final int BATCH_SIZE = 50;
 
     @Test
     void repliesBeyondTheLimitAreNoLongerThanTheirQueries() throws Exception {
-        try (DnsServer server = startServer(new UdpSettings(true, Optional.empty(), REPLIES_PER_SECOND));
+        try (DnsServer server =
+                        startServer(new UdpSettings(true, Optional.empty(), REPLIES_PER_SECOND));
                 var victim = new DatagramSocket()) {
             victim.connect(
                     new InetSocketAddress(
@@ -65,9 +64,7 @@ class UdpAmplificationIT {
         }
     }
 
-    /**
- * Returns the length of the next response, or 0 on timeout.
- */
+    /** Returns the length of the next response, or 0 on timeout. */
     private static int receive(DatagramSocket socket) throws IOException {
         var packet = new DatagramPacket(new byte[4096], 4096);
         try {

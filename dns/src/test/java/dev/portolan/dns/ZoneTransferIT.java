@@ -31,14 +31,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Tests zone transfers to dig, to a second Portolan server and to NSD.
- */
+/** Tests zone transfers to dig, to a second Portolan server and to NSD. */
 @Timeout(120)
 class ZoneTransferIT {
-    /**
- * Enough records to need several messages.
- */
+    /** Enough records to need several messages. */
     private static final int HOSTS = 10_000;
 
     private static final String SECRET = "c2VjcmV0IG9mIHRoZSB0ZXN0IG9mIHRyYW5zZmVycyE=";
@@ -260,7 +256,10 @@ class ZoneTransferIT {
             zone.append("host-%d A 10.%d.%d.%d%n".formatted(i, serial, i >> 8, i & 0xff));
         }
         Path temporary = Files.writeString(directory.resolve("next"), zone);
-        Files.move(temporary, directory.resolve("db.example.org"), StandardCopyOption.REPLACE_EXISTING);
+        Files.move(
+                temporary,
+                directory.resolve("db.example.org"),
+                StandardCopyOption.REPLACE_EXISTING);
     }
 
     private void writeCatalogZone(int serial, String memberZone) throws IOException {

@@ -9,8 +9,11 @@ import java.util.regex.Pattern;
 
 /**
  * The DNS and traffic settings of an exported service, read from its ServiceExport or Service.
+ *
  * @param answer the annotation {@code portolan.dev/answer}: {@code gateways}, or empty
- * @param drained the comma-separated members that get no new clients while others can take them; {@code true} means every member to which the annotation applies. Kept as text, because a set takes 15 times the memory
+ * @param drained the comma-separated members that get no new clients while others can take them;
+ *     {@code true} means every member to which the annotation applies. Kept as text, because a set
+ *     takes 15 times the memory
  * @param metadata the labels and annotations to copy to the service's imports
  */
 public record ExportSettings(String answer, String drained, ExportedMetadata metadata) {
@@ -31,12 +34,14 @@ public record ExportSettings(String answer, String drained, ExportedMetadata met
 
     public boolean isDrained(ClusterName member) {
         String names = "," + WHITE_SPACE.matcher(drained).replaceAll("") + ",";
-        return names.contains("," + ALL_MEMBERS + ",") || names.contains("," + member.value() + ",");
+        return names.contains("," + ALL_MEMBERS + ",")
+                || names.contains("," + member.value() + ",");
     }
 
     /**
- * Merges two settings. This instance takes precedence, except that the drained members of both are combined.
- */
+     * Merges two settings. This instance takes precedence, except that the drained members of both
+     * are combined.
+     */
     public ExportSettings merge(ExportSettings fallback) {
         return new ExportSettings(
                 answer.isEmpty() ? fallback.answer : answer,

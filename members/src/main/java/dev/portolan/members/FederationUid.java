@@ -1,12 +1,14 @@
 package dev.portolan.members;
 
 /**
- * The unique identity of a federation: the UID of its namespace {@code portolan-system}. Every object propagated to a member cluster has it in the label {@code portolan.dev/federation}.
+ * The unique identity of a federation: the UID of its namespace {@code portolan-system}. Every
+ * object propagated to a member cluster has it in the label {@code portolan.dev/federation}.
  */
 public record FederationUid(String value) {
     public FederationUid {
         if (!value.matches("[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")) {
-            throw new IllegalArgumentException("federation UID \"" + value + "\" is not a valid label value");
+            throw new IllegalArgumentException(
+                    "federation UID \"" + value + "\" is not a valid label value");
         }
     }
 

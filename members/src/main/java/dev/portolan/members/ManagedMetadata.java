@@ -13,15 +13,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The labels and annotations that Portolan puts on the objects it manages in member clusters. They record ownership, fence stale writers, and show whether an object is up to date.
+ * The labels and annotations that Portolan puts on the objects it manages in member clusters. They
+ * record ownership, fence stale writers, and show whether an object is up to date.
  */
 public final class ManagedMetadata {
     /** Label: the federation that an object belongs to. */
     public static final String FEDERATION = "portolan.dev/federation";
 
     /**
- * Label of objects that Portolan generates without a template. The value is their purpose: {@code import} or {@code peers}.
- */
+     * Label of objects that Portolan generates without a template. The value is their purpose:
+     * {@code import} or {@code peers}.
+     */
     public static final String DERIVED = "portolan.dev/derived";
 
     /** Annotation: the revision of the template that was applied. */
@@ -30,23 +32,24 @@ public final class ManagedMetadata {
     /** Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. */
     public static final String SHARE = "portolan.dev/share";
 
-    /**
- * Annotation: the Raft term of the leader that applied the object.
- */
+    /** Annotation: the Raft term of the leader that applied the object. */
     public static final String TERM = "portolan.dev/term";
 
     /**
- * Annotation: a digest of the applied manifest. The revision is not enough, because replica counts and storage class mappings change independently of the template.
- */
+     * Annotation: a digest of the applied manifest. The revision is not enough, because replica
+     * counts and storage class mappings change independently of the template.
+     */
     public static final String CONTENT_DIGEST = "portolan.dev/content";
 
     /**
- * Annotation of ServiceExports and Services: selects the addresses that DNS returns for the service.
- */
+     * Annotation of ServiceExports and Services: selects the addresses that DNS returns for the
+     * service.
+     */
     public static final String ANSWER = "portolan.dev/answer";
 
     /**
-     * Annotation of exports and services: which members get no new clients ({@link ExportSettings}).
+     * Annotation of exports and services: which members get no new clients ({@link
+     * ExportSettings}).
      */
     public static final String DRAINED = "portolan.dev/drained";
 
@@ -58,8 +61,9 @@ public final class ManagedMetadata {
     private ManagedMetadata() {}
 
     /**
- * Returns true for Namespaces and default ServiceAccounts, which Portolan shares with the member's own users. Portolan adds fields to them but never deletes them.
- */
+     * Returns true for Namespaces and default ServiceAccounts, which Portolan shares with the
+     * member's own users. Portolan adds fields to them but never deletes them.
+     */
     public static boolean isShared(ResourceKey key) {
         return key.type().equals(ResourceType.NAMESPACES)
                 || (key.type().equals(ResourceType.SERVICE_ACCOUNTS)
@@ -67,56 +71,49 @@ public final class ManagedMetadata {
     }
 
     /**
- * Returns true for a ServiceImport, Service or EndpointSlice that Portolan generated for an imported service.
- */
+     * Returns true for a ServiceImport, Service or EndpointSlice that Portolan generated for an
+     * imported service.
+     */
     public static boolean isImport(Document object) {
         return "import".equals(object.labels().get(DERIVED));
     }
 
-    /**
- * Returns true if the object has the label of the given federation.
- */
+    /** Returns true if the object has the label of the given federation. */
     public static boolean isManagedBy(Document object, FederationUid federation) {
         return federation.value().equals(object.text("metadata", "labels", FEDERATION));
     }
 
-    /**
- * Returns true if the object has the label of a federation other than the given one.
- */
+    /** Returns true if the object has the label of a federation other than the given one. */
     public static boolean isManagedByOtherFederation(Document object, FederationUid federation) {
         return object.has("metadata", "labels", FEDERATION) && !isManagedBy(object, federation);
     }
 
     /**
- * Returns true if both objects have the same federation label. Terms and revisions are comparable only within a federation.
- */
+     * Returns true if both objects have the same federation label. Terms and revisions are
+     * comparable only within a federation.
+     */
     public static boolean haveSameFederation(Document first, Document second) {
         return first.text("metadata", "labels", FEDERATION)
                 .equals(second.text("metadata", "labels", FEDERATION));
     }
 
-    /**
- * Returns the value of {@link #REVISION}; empty if it is missing or not a number.
- */
+    /** Returns the value of {@link #REVISION}; empty if it is missing or not a number. */
     public static Optional<Revision> revision(Document object) {
         return numericAnnotation(object, REVISION).map(Revision::new);
     }
 
     /** Returns the value of {@link #SHARE}; empty if it is missing or not a number. */
     public static Optional<Integer> share(Document object) {
-        return numericAnnotation(object, SHARE).map(share -> Math.clamp(share, 0, Integer.MAX_VALUE));
+        return numericAnnotation(object, SHARE)
+                .map(share -> Math.clamp(share, 0, Integer.MAX_VALUE));
     }
 
-    /**
- * Returns the value of {@link #TERM}; empty if it is missing or not a number.
- */
+    /** Returns the value of {@link #TERM}; empty if it is missing or not a number. */
     public static Optional<Term> term(Document object) {
         return numericAnnotation(object, TERM).map(Term::new);
     }
 
-    /**
- * Returns a copy of the manifest with the federation label and the content digest added.
- */
+    /** Returns a copy of the manifest with the federation label and the content digest added. */
     public static Document stamp(Document body, FederationUid federation) {
         String digest = digest(body);
         return body.edit(root -> {
@@ -134,9 +131,7 @@ public final class ManagedMetadata {
         }
     }
 
-    /**
- * Returns the value of {@link #CONTENT_DIGEST}, or an empty string.
- */
+    /** Returns the value of {@link #CONTENT_DIGEST}, or an empty string. */
     public static String contentDigest(Document object) {
         return object.text("metadata", "annotations", CONTENT_DIGEST);
     }

@@ -4,13 +4,16 @@ import java.time.Duration;
 
 /**
  * The timeouts, intervals and limits for managing member clusters.
- * @param heartbeatTimeout the time after which a member with failing probes is not Ready, and an agent without a heartbeat is lost
+ *
+ * @param heartbeatTimeout the time after which a member with failing probes is not Ready, and an
+ *     agent without a heartbeat is lost
  * @param probeInterval the time between probes of a healthy member
  * @param requestTimeout the limit for one API request, including the time to connect
  * @param initialBackoff the delay before the first retry; it doubles with each failure
  * @param maxBackoff the maximum delay before a retry
  * @param resyncInterval the maximum time between full passes, even without watch events
- * @param probationPeriod the time after an outage during which a member's old pods do not count as ready in a move; covers Kubernetes' leader election (15 s) and node grace period (50 s)
+ * @param probationPeriod the time after an outage during which a member's old pods do not count as
+ *     ready in a move; covers Kubernetes' leader election (15 s) and node grace period (50 s)
  * @param maxConcurrentWrites the maximum number of writes in flight to one member
  */
 public record MembersOptions(
@@ -33,9 +36,7 @@ public record MembersOptions(
                     Duration.ofSeconds(75),
                     8);
 
-    /**
- * Short timeouts that detect a lost member within seconds, for the demo's local members.
- */
+    /** Short timeouts that detect a lost member within seconds, for the demo's local members. */
     public static final MembersOptions DEMO =
             new MembersOptions(
                     Duration.ofSeconds(3),
@@ -50,7 +51,11 @@ public record MembersOptions(
     public MembersOptions {
         if (probeInterval.compareTo(heartbeatTimeout) >= 0) {
             throw new IllegalArgumentException(
-                    "probeInterval " + probeInterval + " must be shorter than heartbeatTimeout " + heartbeatTimeout + "; otherwise every member times out between probes");
+                    "probeInterval "
+                            + probeInterval
+                            + " must be shorter than heartbeatTimeout "
+                            + heartbeatTimeout
+                            + "; otherwise every member times out between probes");
         }
         if (maxConcurrentWrites < 1) {
             throw new IllegalArgumentException(
@@ -58,10 +63,9 @@ public record MembersOptions(
         }
     }
 
-    /**
- * Returns a copy with a different heartbeat timeout and probe interval.
- */
-    public MembersOptions withFailureDetection(Duration newHeartbeatTimeout, Duration newProbeInterval) {
+    /** Returns a copy with a different heartbeat timeout and probe interval. */
+    public MembersOptions withFailureDetection(
+            Duration newHeartbeatTimeout, Duration newProbeInterval) {
         return new MembersOptions(
                 newHeartbeatTimeout,
                 newProbeInterval,

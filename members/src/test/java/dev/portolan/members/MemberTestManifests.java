@@ -6,9 +6,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
-/**
- * Kubernetes manifests for the tests of this module, written as JSON with single quotes.
- */
+/** Kubernetes manifests for the tests of this module, written as JSON with single quotes. */
 public final class MemberTestManifests {
     public static final FederationUid FEDERATION = new FederationUid("the-federation");
 

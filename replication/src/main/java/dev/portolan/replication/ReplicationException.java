@@ -1,7 +1,8 @@
 package dev.portolan.replication;
 
 /**
- * A retryable failure of a disk, a peer agent or an API during replication. The message names the operation and the object.
+ * A retryable failure of a disk, a peer agent or an API during replication. The message names the
+ * operation and the object.
  */
 public final class ReplicationException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -4,9 +4,12 @@ import java.time.Duration;
 
 /**
  * Timing options of the replication controller.
- * @param maxClockDrift the maximum divergence of two clocks during one lease; added to the lease duration before a new primary may write
+ *
+ * @param maxClockDrift the maximum divergence of two clocks during one lease; added to the lease
+ *     duration before a new primary may write
  * @param reconcileInterval the time between reconciliations of each application
- * @param statusInterval the minimum time between status updates that change only counters, timestamps or messages
+ * @param statusInterval the minimum time between status updates that change only counters,
+ *     timestamps or messages
  * @param memberTimeout the timeout of reads from member clusters
  * @param stepDownTimeout the time that a failback waits for the final generation before it aborts
  * @param failbackDelay the time that the preferred member must be ready before a failback starts
@@ -30,9 +33,7 @@ public record ReplicationOptions(
                     Duration.ofSeconds(60),
                     Duration.ofMinutes(5));
 
-    /**
- * Timings that fail over within seconds, for the demo, where all members share one clock.
- */
+    /** Timings that fail over within seconds, for the demo, where all members share one clock. */
     public static final ReplicationOptions DEMO =
             new ReplicationOptions(
                     Duration.ofMillis(200),
@@ -44,14 +45,28 @@ public record ReplicationOptions(
                     Duration.ofSeconds(60));
 
     public ReplicationOptions {
-        if (maxClockDrift.isNegative() || !reconcileInterval.isPositive() || !memberTimeout.isPositive()) {
+        if (maxClockDrift.isNegative()
+                || !reconcileInterval.isPositive()
+                || !memberTimeout.isPositive()) {
             throw new IllegalArgumentException(
-                    "maxClockDrift must not be negative, and reconcileInterval and memberTimeout must be positive; got " + maxClockDrift + ", " + reconcileInterval + " and " + memberTimeout);
+                    "maxClockDrift must not be negative, and reconcileInterval and memberTimeout"
+                            + " must be positive; got "
+                            + maxClockDrift
+                            + ", "
+                            + reconcileInterval
+                            + " and "
+                            + memberTimeout);
         }
     }
 
     public ReplicationOptions withMaxClockDrift(Duration newDrift) {
         return new ReplicationOptions(
-                newDrift, reconcileInterval, statusInterval, memberTimeout, stepDownTimeout, failbackDelay, replaceAfter);
+                newDrift,
+                reconcileInterval,
+                statusInterval,
+                memberTimeout,
+                stepDownTimeout,
+                failbackDelay,
+                replaceAfter);
     }
 }

@@ -4,9 +4,9 @@ import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.SpreadRule;
-import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.divide.DivisionStrategy;
 import dev.portolan.scheduler.divide.NonDisruptiveDivision;
+import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.explain.ClusterRanking;
 import dev.portolan.scheduler.filter.FilterResult;
 import dev.portolan.scheduler.fleet.SchedulingContext;
@@ -20,7 +20,8 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * Assigns a workload's replicas to ranked clusters, by duplicating or dividing them as the policy says. Running replicas that fit nowhere else stay in place. One instance serves one decision.
+ * Assigns a workload's replicas to ranked clusters, by duplicating or dividing them as the policy
+ * says. Running replicas that fit nowhere else stay in place. One instance serves one decision.
  */
 final class ReplicaAllocator {
     private final SchedulerProfile profile;
@@ -32,9 +33,7 @@ final class ReplicaAllocator {
     private final int[] ranked;
     private final ReplicaAllocation allocation;
 
-    /**
- * In Duplicate mode, the replicas of clusters that get none because the quota is exhausted.
- */
+    /** In Duplicate mode, the replicas of clusters that get none because the quota is exhausted. */
     private int excludedByQuota;
 
     ReplicaAllocator(SchedulerProfile profile, ClusterRanking ranking) {
@@ -76,35 +75,39 @@ final class ReplicaAllocator {
     }
 
     /**
- * Places an object without replicas. Duplicate mode uses all candidates; Divide mode keeps the current clusters, or else takes the best one.
- */
+     * Places an object without replicas. Duplicate mode uses all candidates; Divide mode keeps the
+     * current clusters, or else takes the best one.
+     */
     private void chooseClustersWithoutReplicas() {
         if (rule.mode() == ReplicaRule.Mode.Duplicate) {
             Arrays.stream(ranked).limit(maxClusters()).forEach(allocation::choose);
             return;
         }
-        int[] currentClusters = Arrays.stream(ranked).filter(context::isAssignedTo).limit(maxClusters()).toArray();
+        int[] currentClusters =
+                Arrays.stream(ranked).filter(context::isAssignedTo).limit(maxClusters()).toArray();
         Arrays.stream(currentClusters.length == 0 ? ranked : currentClusters)
                 .limit(currentClusters.length == 0 ? 1 : currentClusters.length)
                 .forEach(allocation::choose);
     }
 
-    /**
- * Returns the desired replica count, capped by the quotas.
- */
+    /** Returns the desired replica count, capped by the quotas. */
     private int admittedReplicas() {
         return Math.min(replicas, context.quota().maxTotal());
     }
 
     /**
- * Duplicates to the first cluster group that can take any replica, preferring clusters that fit a full copy.
- */
+     * Duplicates to the first cluster group that can take any replica, preferring clusters that fit
+     * a full copy.
+     */
     private void duplicate(TopologySpreader spreader) {
-        int[] withCapacity = Arrays.stream(ranked).filter(c -> ranking.maxReplicas(c) > 0).toArray();
+        int[] withCapacity =
+                Arrays.stream(ranked).filter(c -> ranking.maxReplicas(c) > 0).toArray();
         int[] fullFitFirst =
                 IntStream.concat(
-                                Arrays.stream(withCapacity).filter(c -> ranking.maxReplicas(c) >= replicas),
-                                Arrays.stream(withCapacity).filter(c -> ranking.maxReplicas(c) < replicas))
+                                Arrays.stream(withCapacity)
+                                        .filter(c -> ranking.maxReplicas(c) >= replicas),
+                                Arrays.stream(withCapacity)
+                                        .filter(c -> ranking.maxReplicas(c) < replicas))
                         .toArray();
         for (BitSet group : clusterGroups()) {
             int[] usable = Arrays.stream(fullFitFirst).filter(group::get).toArray();
@@ -118,13 +121,12 @@ final class ReplicaAllocator {
         }
     }
 
-    /**
- * Keeps the current replicas, then gives the remaining quota to the best clusters.
- */
+    /** Keeps the current replicas, then gives the remaining quota to the best clusters. */
     private void duplicateTo(int[] clusters) {
         int remainingQuota = context.quota().maxTotal();
         for (int c : clusters) {
-            int retained = Math.min(context.replicasOn(c), Math.min(replicas, ranking.maxReplicas(c)));
+            int retained =
+                    Math.min(context.replicasOn(c), Math.min(replicas, ranking.maxReplicas(c)));
             allocation.add(c, retained);
             remainingQuota -= retained;
         }
@@ -138,9 +140,7 @@ final class ReplicaAllocator {
         }
     }
 
-    /**
- * Fills the cluster groups in order.
- */
+    /** Fills the cluster groups in order. */
     private void divide(TopologySpreader spreader) {
         for (BitSet group : clusterGroups()) {
             int[] unused =
@@ -155,9 +155,7 @@ final class ReplicaAllocator {
         allocation.addBlockedByQuota(replicas - admittedReplicas());
     }
 
-    /**
- * Returns the policy's cluster groups in fill order, or one group of all clusters.
- */
+    /** Returns the policy's cluster groups in fill order, or one group of all clusters. */
     private List<BitSet> clusterGroups() {
         return policy.clusterGroups().isEmpty()
                 ? List.of(context.fleet().allowed(ClusterAffinity.ANY))
@@ -167,7 +165,8 @@ final class ReplicaAllocator {
     }
 
     private TopologySpreader newSpreader() {
-        DivisionStrategy division = Objects.requireNonNull(profile.divisions().get(rule.division()));
+        DivisionStrategy division =
+                Objects.requireNonNull(profile.divisions().get(rule.division()));
         return new TopologySpreader(
                 ranking,
                 rule.avoidDisruption() ? new NonDisruptiveDivision(division) : division,
@@ -176,9 +175,7 @@ final class ReplicaAllocator {
                 rule);
     }
 
-    /**
- * Returns the spread rules, outermost first. The last one is always by cluster.
- */
+    /** Returns the spread rules, outermost first. The last one is always by cluster. */
     private List<SpreadRule> spreadLevels() {
         if (policy.spread().isEmpty()) {
             return List.of(
@@ -192,8 +189,9 @@ final class ReplicaAllocator {
     }
 
     /**
- * Returns each cluster's weight from the first matching policy entry, or all ones if the policy uses no weights.
- */
+     * Returns each cluster's weight from the first matching policy entry, or all ones if the policy
+     * uses no weights.
+     */
     private int[] weights() {
         int[] weights = new int[context.clusterCount()];
         if (rule.division() != ReplicaRule.Division.Weighted || rule.weights().isEmpty()) {
@@ -208,35 +206,42 @@ final class ReplicaAllocator {
     }
 
     /**
- * Leaves replicas that fit nowhere else on their current cluster, unless it is forbidden. Prefers candidates, then clusters under eviction, then clusters that are not ready.
- * @return the number left on lost clusters; they stay assigned but count as unplaced
- */
+     * Leaves replicas that fit nowhere else on their current cluster, unless it is forbidden.
+     * Prefers candidates, then clusters under eviction, then clusters that are not ready.
+     *
+     * @return the number left on lost clusters; they stay assigned but count as unplaced
+     */
     private int retainUnplaceable() {
         boolean divided =
                 rule.mode() == ReplicaRule.Mode.Divide && replicas > 0 && !isIndivisible();
         if (!context.isPlaced() || (!allocation.isEmpty() && !divided)) {
             return 0;
         }
-        int missing = divided ? Math.max(0, admittedReplicas() - allocation.placed()) : Integer.MAX_VALUE;
+        int missing =
+                divided ? Math.max(0, admittedReplicas() - allocation.placed()) : Integer.MAX_VALUE;
         int unavailable = 0;
         for (int c : fallbackClusters()) {
-            int retained = Math.min(missing, Math.max(0, context.replicasOn(c) - allocation.share(c)));
+            int retained =
+                    Math.min(missing, Math.max(0, context.replicasOn(c) - allocation.share(c)));
             if (retained == 0 && replicas > 0) {
                 continue;
             }
             allocation.add(c, retained);
             allocation.choose(c);
             missing -= retained;
-            boolean isAvailable = context.fleet().isReady(c) || ranking.filterResults().get(c).keepsReplicas();
+            boolean isAvailable =
+                    context.fleet().isReady(c) || ranking.filterResults().get(c).keepsReplicas();
             unavailable += isAvailable ? 0 : retained;
         }
         return unavailable;
     }
 
     /**
- * Leaves refused replicas in place if no other cluster takes them, so that they start as soon as the refusal ends.
- * @return their number; they stay assigned but count as unplaced
- */
+     * Leaves refused replicas in place if no other cluster takes them, so that they start as soon
+     * as the refusal ends.
+     *
+     * @return their number; they stay assigned but count as unplaced
+     */
     private int retainRefused() {
         boolean divided = rule.mode() == ReplicaRule.Mode.Divide;
         int total = 0;
@@ -262,14 +267,18 @@ final class ReplicaAllocator {
     }
 
     private long previousClusterCount() {
-        return Math.min(maxClusters(), IntStream.range(0, context.clusterCount()).filter(context::isAssignedTo).count());
+        return Math.min(
+                maxClusters(),
+                IntStream.range(0, context.clusterCount()).filter(context::isAssignedTo).count());
     }
 
     private List<Integer> fallbackClusters() {
         List<Integer> currentClusters = new ArrayList<>();
         Arrays.stream(ranked).filter(context::isAssignedTo).forEach(currentClusters::add);
         IntStream.range(0, context.clusterCount())
-                .filter(c -> context.isAssignedTo(c) && ranking.filterResults().get(c) == FilterResult.EVICT)
+                .filter(c ->
+                        context.isAssignedTo(c)
+                                && ranking.filterResults().get(c) == FilterResult.EVICT)
                 .boxed()
                 .sorted(Comparator.comparing(c -> !context.fleet().isReady(c)))
                 .forEach(currentClusters::add);
@@ -277,8 +286,9 @@ final class ReplicaAllocator {
     }
 
     /**
- * Returns the number of unassigned replicas. In Duplicate mode this is the shortfall summed over the target clusters, or one full copy if nothing is placed.
- */
+     * Returns the number of unassigned replicas. In Duplicate mode this is the shortfall summed
+     * over the target clusters, or one full copy if nothing is placed.
+     */
     private int unplaced() {
         int placed = allocation.placed();
         if (rule.mode() == ReplicaRule.Mode.Divide) {

@@ -16,9 +16,13 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Measures how far an assignment of replicas deviates from its policy: spread, division, per-cluster limits and the order of cluster groups. The scheduler and the rebalancer share this measure.
- * 
- * <p>{@code Even} requires a skew of at most 1 on every level. {@code Pack} requires as few clusters as the spread allows. {@code Capacity} requires at least as many clusters as are in use now. Immutable.
+ * Measures how far an assignment of replicas deviates from its policy: spread, division,
+ * per-cluster limits and the order of cluster groups. The scheduler and the rebalancer share this
+ * measure.
+ *
+ * <p>{@code Even} requires a skew of at most 1 on every level. {@code Pack} requires as few
+ * clusters as the spread allows. {@code Capacity} requires at least as many clusters as are in use
+ * now. Immutable.
  */
 public final class RuleViolationCounter {
     private static final int ROOT = 0;
@@ -27,25 +31,23 @@ public final class RuleViolationCounter {
     private final ReplicaRule.Division division;
 
     /**
- * By level and cluster: the cluster's group, identified by its first cluster. Groups nest within their parents.
- */
+     * By level and cluster: the cluster's group, identified by its first cluster. Groups nest
+     * within their parents.
+     */
     private final int[][] groupOf;
 
-    /**
- * By level and parent group: the number of groups with an allowed cluster.
- */
+    /** By level and parent group: the number of groups with an allowed cluster. */
     private final int[][] usableGroupCounts;
 
     /**
- * By level and parent group: the number of groups that can satisfy the inner minimums, if the scheduler restricts itself to them; otherwise 0.
- */
+     * By level and parent group: the number of groups that can satisfy the inner minimums, if the
+     * scheduler restricts itself to them; otherwise 0.
+     */
     private final int[][] completeGroupCounts;
 
     private final SpreadTopology topology;
 
-    /**
- * By cluster: the violations that each replica there adds because it belongs elsewhere.
- */
+    /** By cluster: the violations that each replica there adds because it belongs elsewhere. */
     private final int[] penaltyPerReplica;
 
     private final int[] minReplicas;
@@ -54,11 +56,15 @@ public final class RuleViolationCounter {
     private final int currentClusterCount;
 
     /**
- * @param allowed the clusters that may take replicas
- * @param leaving the clusters from which replicas should be evicted
- */
+     * @param allowed the clusters that may take replicas
+     * @param leaving the clusters from which replicas should be evicted
+     */
     public RuleViolationCounter(
-            FleetIndex fleet, PlacementPolicy.Spec policy, BitSet allowed, BitSet leaving, int currentClusterCount) {
+            FleetIndex fleet,
+            PlacementPolicy.Spec policy,
+            BitSet allowed,
+            BitSet leaving,
+            int currentClusterCount) {
         this.levels = levels(policy);
         this.division = policy.replicas().division();
         this.currentClusterCount = currentClusterCount;
@@ -97,7 +103,9 @@ public final class RuleViolationCounter {
         }
         List<int[]> levelGroups = topology.groups(level, clusters);
         List<int[]> incomplete =
-                levelGroups.stream().filter(group -> !topology.canSatisfy(level + 1, group)).toList();
+                levelGroups.stream()
+                        .filter(group -> !topology.canSatisfy(level + 1, group))
+                        .toList();
         int count = levelGroups.size() - incomplete.size();
         if (topology.mayRestrictTo(level, count, minReplicas)) {
             completeGroupCounts[level][parentGroup(level, clusters[0])] = count;
@@ -114,8 +122,9 @@ public final class RuleViolationCounter {
     }
 
     /**
- * Returns the violations of a decision that ran short of capacity, and 0 for any other decision.
- */
+     * Returns the violations of a decision that ran short of capacity, and 0 for any other
+     * decision.
+     */
     static long countViolations(ClusterRanking ranking, ReplicaAllocation allocation) {
         SchedulingContext context = ranking.context();
         ReplicaRule rule = context.request().policy().spec().replicas();
@@ -139,14 +148,17 @@ public final class RuleViolationCounter {
             currentClusterCount += context.replicasOn(c) > 0 ? 1 : 0;
         }
         return lacksCapacity
-                ? new RuleViolationCounter(context.fleet(), context.request().policy().spec(), allowed, leaving, currentClusterCount)
+                ? new RuleViolationCounter(
+                                context.fleet(),
+                                context.request().policy().spec(),
+                                allowed,
+                                leaving,
+                                currentClusterCount)
                         .countViolations(shares)
                 : 0;
     }
 
-    /**
- * Returns the spread rules, outermost first. The last one is always by cluster.
- */
+    /** Returns the spread rules, outermost first. The last one is always by cluster. */
     private static List<SpreadRule> levels(PlacementPolicy.Spec policy) {
         ReplicaRule rule = policy.replicas();
         if (policy.spread().isEmpty()) {
@@ -192,9 +204,11 @@ public final class RuleViolationCounter {
     }
 
     /**
- * Returns the index of the first cluster group that contains the cluster. It is the penalty for a replica that overflows there.
- */
-    private static int clusterGroupIndex(FleetIndex fleet, PlacementPolicy.Spec policy, int cluster) {
+     * Returns the index of the first cluster group that contains the cluster. It is the penalty for
+     * a replica that overflows there.
+     */
+    private static int clusterGroupIndex(
+            FleetIndex fleet, PlacementPolicy.Spec policy, int cluster) {
         for (int i = 0; i < policy.clusterGroups().size(); i++) {
             if (fleet.allowed(policy.clusterGroups().get(i).clusterAffinity()).get(cluster)) {
                 return i;
@@ -204,9 +218,10 @@ public final class RuleViolationCounter {
     }
 
     /**
- * Returns the total deviation from the rules, or 0 if all are met.
- * @param shares replicas by cluster
- */
+     * Returns the total deviation from the rules, or 0 if all are met.
+     *
+     * @param shares replicas by cluster
+     */
     public long countViolations(int[] shares) {
         long violations = 0;
         int used = 0;
@@ -216,7 +231,9 @@ public final class RuleViolationCounter {
                 used++;
                 replicas += shares[c];
                 violations += (long) shares[c] * penaltyPerReplica[c];
-                violations += Math.max(0, shares[c] - maxReplicas[c]) + Math.max(0, minReplicas[c] - shares[c]);
+                violations +=
+                        Math.max(0, shares[c] - maxReplicas[c])
+                                + Math.max(0, minReplicas[c] - shares[c]);
             }
         }
         if (replicas == 0) {
@@ -241,9 +258,7 @@ public final class RuleViolationCounter {
         return violations;
     }
 
-    /**
- * Returns the minimum number of clusters that the spread rules require.
- */
+    /** Returns the minimum number of clusters that the spread rules require. */
     private int minClusters(int replicas) {
         long needed = 1;
         for (SpreadRule rule : levels) {
@@ -253,10 +268,11 @@ public final class RuleViolationCounter {
     }
 
     /**
- * Counts the violations of one spread level.
- * @param outer replicas by parent group
- * @param inner replicas by group of this level
- */
+     * Counts the violations of one spread level.
+     *
+     * @param outer replicas by parent group
+     * @param inner replicas by group of this level
+     */
     private long countViolations(int level, int[] outer, int[] inner) {
         SpreadRule rule = levels.get(level);
         int skew = division == ReplicaRule.Division.Even ? 1 : rule.maxSkew();

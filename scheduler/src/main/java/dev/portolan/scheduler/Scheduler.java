@@ -6,8 +6,8 @@ import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
-import dev.portolan.scheduler.explain.PlanExplainer;
 import dev.portolan.scheduler.explain.ClusterRanking;
+import dev.portolan.scheduler.explain.PlanExplainer;
 import dev.portolan.scheduler.fleet.FleetIndex;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -15,9 +15,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The entry point of the placement algorithm: filters and scores the member clusters, then assigns a workload's replicas to them.
- * 
- * <p>Deterministic and thread-safe. The only state is a cached index of the last member list. A decision takes time proportional to clusters times node shapes.
+ * The entry point of the placement algorithm: filters and scores the member clusters, then assigns
+ * a workload's replicas to them.
+ *
+ * <p>Deterministic and thread-safe. The only state is a cached index of the last member list. A
+ * decision takes time proportional to clusters times node shapes.
  */
 public final class Scheduler implements PlacementDecider {
     private final SchedulerProfile profile;
@@ -27,19 +29,19 @@ public final class Scheduler implements PlacementDecider {
         this.profile = profile;
     }
 
-    /**
- * Returns a scheduler with the built-in profile.
- */
+    /** Returns a scheduler with the built-in profile. */
     public static Scheduler standard() {
         return new Scheduler(SchedulerProfile.standard());
     }
 
     @Override
     public Plan decide(FleetView view, PlacementRequest request, Instant now) {
-        SchedulingContext context = new SchedulingContext(indexFor(view.members()), view, request, now);
+        SchedulingContext context =
+                new SchedulingContext(indexFor(view.members()), view, request, now);
         ClusterRanking ranking = ClusterRanking.of(context, profile.filters(), profile.scorers());
         ReplicaAllocation allocation = new ReplicaAllocator(profile, ranking).allocate();
-        return new PlanExplainer(ranking, allocation).plan(RuleViolationCounter.countViolations(ranking, allocation));
+        return new PlanExplainer(ranking, allocation)
+                .plan(RuleViolationCounter.countViolations(ranking, allocation));
     }
 
     private FleetIndex indexFor(List<MemberCluster> members) {

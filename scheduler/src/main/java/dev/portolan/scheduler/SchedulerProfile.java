@@ -2,13 +2,13 @@ package dev.portolan.scheduler;
 
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.scheduler.divide.CapacityDivision;
-import dev.portolan.scheduler.divide.WeightedDivision;
 import dev.portolan.scheduler.divide.DivisionStrategy;
 import dev.portolan.scheduler.divide.EvenDivision;
 import dev.portolan.scheduler.divide.PackDivision;
-import dev.portolan.scheduler.filter.ClusterAffinityFilter;
+import dev.portolan.scheduler.divide.WeightedDivision;
 import dev.portolan.scheduler.filter.ApiFilter;
 import dev.portolan.scheduler.filter.CapacityFilter;
+import dev.portolan.scheduler.filter.ClusterAffinityFilter;
 import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.LatencyFilter;
 import dev.portolan.scheduler.filter.NodeFilter;
@@ -25,10 +25,10 @@ import dev.portolan.scheduler.filter.VolumeAffinityFilter;
 import dev.portolan.scheduler.filter.WorkloadAffinityFilter;
 import dev.portolan.scheduler.filter.WorkloadAntiAffinityFilter;
 import dev.portolan.scheduler.score.ClientLatencyScorer;
+import dev.portolan.scheduler.score.ClusterScorer;
 import dev.portolan.scheduler.score.FreeCapacityScorer;
 import dev.portolan.scheduler.score.PluginScorer;
 import dev.portolan.scheduler.score.RateScorer;
-import dev.portolan.scheduler.score.ClusterScorer;
 import dev.portolan.scheduler.score.ServiceLatencyScorer;
 import dev.portolan.scheduler.score.StabilityScorer;
 import dev.portolan.scheduler.score.StorageAffinityScorer;
@@ -38,27 +38,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The filters, scorers and division strategies that a scheduler runs, like a kube-scheduler profile. Register new ones in {@link #standard}.
+ * The filters, scorers and division strategies that a scheduler runs, like a kube-scheduler
+ * profile. Register new ones in {@link #standard}.
+ *
  * @param filters in evaluation order; of equally strict rejections, the first is reported
  * @param scorers in the order in which explanations list them
  * @param divisions a strategy for every division that a policy can name
  */
 public record SchedulerProfile(
-        List<ClusterFilter> filters, List<ClusterScorer> scorers, Map<ReplicaRule.Division, DivisionStrategy> divisions) {
+        List<ClusterFilter> filters,
+        List<ClusterScorer> scorers,
+        Map<ReplicaRule.Division, DivisionStrategy> divisions) {
     public SchedulerProfile {
         filters = List.copyOf(filters);
         scorers = List.copyOf(scorers);
         divisions = Map.copyOf(divisions);
         for (ReplicaRule.Division division : ReplicaRule.Division.values()) {
             if (!divisions.containsKey(division)) {
-                throw new IllegalArgumentException("the profile has no division strategy for " + division);
+                throw new IllegalArgumentException(
+                        "the profile has no division strategy for " + division);
             }
         }
     }
 
-    /**
- * Returns the built-in profile. Cheap filters come first.
- */
+    /** Returns the built-in profile. Cheap filters come first. */
     public static SchedulerProfile standard() {
         return new SchedulerProfile(
                 List.of(

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The tree of failure domains, such as regions and zones, that a policy's spread rules define over a fleet. Clusters are fleet indexes. Each method visits a cluster at most once per level.
+ * The tree of failure domains, such as regions and zones, that a policy's spread rules define over
+ * a fleet. Clusters are fleet indexes. Each method visits a cluster at most once per level.
+ *
  * @param levels the rules, outermost first; the last one is by cluster
  */
 record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
@@ -26,8 +28,9 @@ record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
     }
 
     /**
- * Returns the largest sum of {@code perCluster} that the {@code maxGroups} limits from {@code level} inward allow.
- */
+     * Returns the largest sum of {@code perCluster} that the {@code maxGroups} limits from {@code
+     * level} inward allow.
+     */
     int maxTotal(int level, int[] clusters, int[] perCluster) {
         IntStream totals =
                 level == levels.size() - 1
@@ -36,7 +39,10 @@ record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
                                 .mapToInt(group -> maxTotal(level + 1, group, perCluster));
         int[] sorted = totals.sorted().toArray();
         int groupCount = levels.get(level).allowedGroups(sorted.length);
-        long sum = Arrays.stream(sorted, sorted.length - groupCount, sorted.length).asLongStream().sum();
+        long sum =
+                Arrays.stream(sorted, sorted.length - groupCount, sorted.length)
+                        .asLongStream()
+                        .sum();
         return (int) Math.min(sum, Integer.MAX_VALUE);
     }
 
@@ -73,9 +79,10 @@ record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
     }
 
     /**
- * Returns true if a level may use only {@code count} of its groups.
- * @param floors the minimum replicas of each cluster
- */
+     * Returns true if a level may use only {@code count} of its groups.
+     *
+     * @param floors the minimum replicas of each cluster
+     */
     boolean mayRestrictTo(int level, int count, int[] floors) {
         SpreadRule rule = levels.get(level);
         boolean needsAll =

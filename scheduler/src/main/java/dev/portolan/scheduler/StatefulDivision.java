@@ -63,8 +63,9 @@ final class StatefulDivision {
     }
 
     /**
- * Reads the placement directly, because the context omits replicas that have been pending too long.
- */
+     * Reads the placement directly, because the context omits replicas that have been pending too
+     * long.
+     */
     private void keepAssigned() {
         for (ClusterReplicas share :
                 context.request()

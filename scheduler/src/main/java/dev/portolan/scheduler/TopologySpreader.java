@@ -2,12 +2,12 @@ package dev.portolan.scheduler;
 
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.SpreadRule;
-import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.divide.BestSubset;
-import dev.portolan.scheduler.divide.DivisionStrategy;
-import dev.portolan.scheduler.divide.ShareBounds;
 import dev.portolan.scheduler.divide.DivisionSlot;
+import dev.portolan.scheduler.divide.DivisionStrategy;
 import dev.portolan.scheduler.divide.MinimumSpread;
+import dev.portolan.scheduler.divide.ReplicaAllocation;
+import dev.portolan.scheduler.divide.ShareBounds;
 import dev.portolan.scheduler.explain.ClusterRanking;
 
 import java.util.ArrayList;
@@ -18,14 +18,16 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Applies a policy's spread rules by dividing replicas recursively, for example over regions, then zones, then clusters.
- * 
- * <p>On each level it chooses the best groups that together fit the replicas under the inner rules, and applies the division strategy. Groups that can satisfy the inner minimums come first. If {@code maxGroups} forces a choice, groups then rank by the mean score of a trial division; otherwise by their best cluster. One instance serves one decision.
+ * Applies a policy's spread rules by dividing replicas recursively, for example over regions, then
+ * zones, then clusters.
+ *
+ * <p>On each level it chooses the best groups that together fit the replicas under the inner rules,
+ * and applies the division strategy. Groups that can satisfy the inner minimums come first. If
+ * {@code maxGroups} forces a choice, groups then rank by the mean score of a trial division;
+ * otherwise by their best cluster. One instance serves one decision.
  */
 final class TopologySpreader {
-    /**
- * Mean scores are rounded to 10^-8. On a tie, the group with the best cluster wins.
- */
+    /** Mean scores are rounded to 10^-8. On a tie, the group with the best cluster wins. */
     private static final double SCORE_SCALE = 1e8;
 
     /**
@@ -79,9 +81,9 @@ final class TopologySpreader {
     private long trialBudget = TRIAL_BUDGET;
 
     /**
- * @param levels the spread rules, outermost first; the last one is by cluster
- * @param weights by cluster; a cluster of weight 0 gets only its minimum
- */
+     * @param levels the spread rules, outermost first; the last one is by cluster
+     * @param weights by cluster; a cluster of weight 0 gets only its minimum
+     */
     TopologySpreader(
             ClusterRanking ranking,
             DivisionStrategy division,
@@ -113,18 +115,20 @@ final class TopologySpreader {
     }
 
     /**
- * Adds as many of the replicas as fit to the allocation.
- * @param ranked the usable clusters, best first
- */
+     * Adds as many of the replicas as fit to the allocation.
+     *
+     * @param ranked the usable clusters, best first
+     */
     void divide(int replicas, int[] ranked, ReplicaAllocation allocation) {
         int[] usable = Arrays.stream(ranked).filter(c -> caps[c] > 0).toArray();
         divide(0, replicas, usable, allocation::add);
     }
 
     /**
- * Selects the clusters that each get a full copy of the workload.
- * @param ranked the usable clusters; the ones that fit all {@code replicas} come first
- */
+     * Selects the clusters that each get a full copy of the workload.
+     *
+     * @param ranked the usable clusters; the ones that fit all {@code replicas} come first
+     */
     int[] select(int replicas, int[] ranked) {
         return select(0, replicas, ranked);
     }
@@ -180,7 +184,8 @@ final class TopologySpreader {
                 keepsCurrentGroups(clusters)
                         ? topology.groups(level, clusters)
                         : orderByPreference(level, replicas, topology.groups(level, clusters));
-        List<DivisionSlot> allSlots = groups.stream().map(group -> toSlot(level + 1, group)).toList();
+        List<DivisionSlot> allSlots =
+                groups.stream().map(group -> toSlot(level + 1, group)).toList();
         int[] chosen =
                 minimum > 1
                         ? chooseEligible(level, replicas, groups, allSlots)
@@ -212,7 +217,8 @@ final class TopologySpreader {
      * Chooses among all groups if that would break this level's own rule or leave replicas
      * unplaced.
      */
-    private int[] chooseEligible(int level, int replicas, List<int[]> groups, List<DivisionSlot> allSlots) {
+    private int[] chooseEligible(
+            int level, int replicas, List<int[]> groups, List<DivisionSlot> allSlots) {
         SpreadRule rule = levels.get(level);
         int[] complete =
                 IntStream.range(0, allSlots.size())
@@ -235,11 +241,18 @@ final class TopologySpreader {
                         .filter(i -> isEligible(level, groups.get(i)))
                         .toArray();
         if (replicaRule.avoidDisruption()) {
-            maxGroups = rule.allowedGroups(Math.max(maxGroups, (int) groups.stream().filter(this::isInUse).count()));
+            maxGroups =
+                    rule.allowedGroups(
+                            Math.max(
+                                    maxGroups,
+                                    (int) groups.stream().filter(this::isInUse).count()));
         }
         var narrowed = new SpreadRule(rule.by(), rule.minGroups(), maxGroups, rule.maxSkew());
         int[] chosen =
-                choose(narrowed, replicas, Arrays.stream(eligible).mapToObj(allSlots::get).toList());
+                choose(
+                        narrowed,
+                        replicas,
+                        Arrays.stream(eligible).mapToObj(allSlots::get).toList());
         return Arrays.stream(chosen).map(i -> eligible[i]).toArray();
     }
 
@@ -265,15 +278,17 @@ final class TopologySpreader {
         List<DivisionSlot> slots = Arrays.stream(chosen).mapToObj(allSlots::get).toList();
         int[] shares = divideOverSlots(rule, replicas, slots);
         ShareBounds.limitSkew(shares, slots, rule.maxSkew());
-        raiseToMinimums(shares, slots, Arrays.stream(chosen).map(i -> floors[clusters[i]]), replicas);
+        raiseToMinimums(
+                shares, slots, Arrays.stream(chosen).map(i -> floors[clusters[i]]), replicas);
         for (int i = 0; i < chosen.length; i++) {
             allocation.add(clusters[chosen[i]], shares[i]);
         }
     }
 
     /**
- * Returns the indexes of the best slots that together fit the replicas. For an even division, prefers slots that each fit an equal share.
- */
+     * Returns the indexes of the best slots that together fit the replicas. For an even division,
+     * prefers slots that each fit an equal share.
+     */
     private int[] choose(SpreadRule rule, int replicas, List<DivisionSlot> slots) {
         int[] caps = slots.stream().mapToInt(DivisionSlot::cap).toArray();
         int maxGroups = rule.allowedGroups(caps.length);
@@ -301,8 +316,9 @@ final class TopologySpreader {
     }
 
     /**
- * Returns the best slots if the minimum number of them fits all replicas and includes every slot in use. Otherwise returns an empty array.
- */
+     * Returns the best slots if the minimum number of them fits all replicas and includes every
+     * slot in use. Otherwise returns an empty array.
+     */
     private static int[] pack(int minGroups, int replicas, List<DivisionSlot> slots, int[] caps) {
         int[] inUse =
                 IntStream.range(0, caps.length).filter(i -> slots.get(i).current() > 0).toArray();
@@ -318,7 +334,8 @@ final class TopologySpreader {
         return shares;
     }
 
-    private void raiseToMinimums(int[] shares, List<DivisionSlot> slots, IntStream floors, int replicas) {
+    private void raiseToMinimums(
+            int[] shares, List<DivisionSlot> slots, IntStream floors, int replicas) {
         if (!replicaRule.limits().isEmpty()) {
             int unassigned = replicas - Arrays.stream(shares).sum();
             ShareBounds.raiseToFloors(shares, slots, floors.toArray(), unassigned);
@@ -334,7 +351,8 @@ final class TopologySpreader {
             long cost = groups.stream().mapToLong(group -> trialCost(level, share, group)).sum();
             if (cost <= trialBudget) {
                 trialBudget -= cost;
-                byScore = rankByTrial(groups, (group, mean) -> divide(level + 1, share, group, mean));
+                byScore =
+                        rankByTrial(groups, (group, mean) -> divide(level + 1, share, group, mean));
             }
         }
         return topology.satisfyingFirst(level + 1, byScore);
@@ -356,8 +374,9 @@ final class TopologySpreader {
     }
 
     /**
- * Aggregates a group into one slot, whose capacity respects the rules from {@code level} inward.
- */
+     * Aggregates a group into one slot, whose capacity respects the rules from {@code level}
+     * inward.
+     */
     private DivisionSlot toSlot(int level, int[] clusters) {
         long current = 0;
         long weight = 0;
@@ -365,7 +384,10 @@ final class TopologySpreader {
             current += Math.min(caps[c], ranking.context().replicasOn(c));
             weight += weights[c];
         }
-        return new DivisionSlot(topology.maxTotal(level, clusters, caps), saturatedInt(current), saturatedInt(weight));
+        return new DivisionSlot(
+                topology.maxTotal(level, clusters, caps),
+                saturatedInt(current),
+                saturatedInt(weight));
     }
 
     private static int saturatedInt(long count) {

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -119,7 +119,8 @@ final class GroupSelectionTest {
         assertThat(
                         shares(
                                 web(4).placedOn("w0", 1).placedOn("e0", 1).placedOn("e1", 1),
-                                even().withSpread("region", 1, 0, 0).withSpread("cluster", 2, 0, 0)))
+                                even().withSpread("region", 1, 0, 0)
+                                        .withSpread("cluster", 2, 0, 0)))
                 .containsKey("w0");
     }
 
@@ -141,7 +142,9 @@ final class GroupSelectionTest {
                 solvable++;
                 Map<String, Integer> shares = shares(web(replicas), policy);
                 assertThat(isSolution(shares.keySet(), replicas, outer, inner))
-                        .as("seed %d: %s of %s under %s, %s", seed, shares, podCapacity, outer, inner)
+                        .as(
+                                "seed %d: %s of %s under %s, %s",
+                                seed, shares, podCapacity, outer, inner)
                         .isTrue();
             }
         }
@@ -201,8 +204,13 @@ final class GroupSelectionTest {
                 });
 
         Plan plan =
-                new Scheduler(new SchedulerProfile(standard.filters(), standard.scorers(), counting))
-                        .decide(aFleet(clusters).build(), web(1024).requestWith(policy), TRANSITION_TIME);
+                new Scheduler(
+                                new SchedulerProfile(
+                                        standard.filters(), standard.scorers(), counting))
+                        .decide(
+                                aFleet(clusters).build(),
+                                web(1024).requestWith(policy),
+                                TRANSITION_TIME);
 
         assertThat(plan.clusters()).hasSize(1024);
         assertThat(divisions)
@@ -241,7 +249,8 @@ final class GroupSelectionTest {
 
     private static SpreadRule randomRule(String topologyKey, SplittableRandom random) {
         int min = random.nextInt(4);
-        return new SpreadRule(topologyKey, min, random.nextBoolean() ? 0 : min + random.nextInt(2), 0);
+        return new SpreadRule(
+                topologyKey, min, random.nextBoolean() ? 0 : min + random.nextInt(2), 0);
     }
 
     private void randomFleet(SplittableRandom random) {
@@ -283,6 +292,9 @@ final class GroupSelectionTest {
                                 aCluster(name).inRegion("p", name.substring(0, 1)), pods)));
         return SchedulerConformance.shares(
                 SchedulerConformance.rankingBy(scores)
-                        .decide(aFleet(clusters).build(), workload.requestWith(policy), TRANSITION_TIME));
+                        .decide(
+                                aFleet(clusters).build(),
+                                workload.requestWith(policy),
+                                TRANSITION_TIME));
     }
 }

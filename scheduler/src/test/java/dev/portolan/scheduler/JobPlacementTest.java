@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aJob;
 
@@ -30,7 +30,8 @@ class JobPlacementTest {
                                 aJob("sum")
                                         .withReplicas(4)
                                         .placedOn("fra", 4)
-                                        .withPendingPods("fra", 4, MemberClusterFixture.TRANSITION_TIME)))
+                                        .withPendingPods(
+                                                "fra", 4, MemberClusterFixture.TRANSITION_TIME)))
                 .containsOnlyKeys("lon");
         assertThat(
                         shares(
@@ -38,7 +39,8 @@ class JobPlacementTest {
                                 aJob("sum")
                                         .withReplicas(4)
                                         .placedOn("fra", 4)
-                                        .withPendingPods("fra", 2, MemberClusterFixture.TRANSITION_TIME, 2)))
+                                        .withPendingPods(
+                                                "fra", 2, MemberClusterFixture.TRANSITION_TIME, 2)))
                 .isEqualTo(Map.of("fra", 4));
     }
 
@@ -55,7 +57,8 @@ class JobPlacementTest {
 
     @Test
     void aStartedJobFinishesOnADrainedCluster() {
-        MemberClusterFixture drained = aCluster("fra").withTaint("drain", "", Taint.Effect.NoExecute);
+        MemberClusterFixture drained =
+                aCluster("fra").withTaint("drain", "", Taint.Effect.NoExecute);
         assertThat(shares(drained, aJob("sum").appliedOn("fra", 1))).containsOnlyKeys("fra");
         assertThat(shares(drained, aJob("sum").placedOn("fra", 1))).containsOnlyKeys("lon");
     }
@@ -86,10 +89,12 @@ class JobPlacementTest {
                         aFleet(aCluster("fra").withNodes(1, 2, 8)),
                         aJob("sum").withReplicas(4).requesting("1", "1Mi").requestWith(policy));
         assertThat(plan.clusters()).isEmpty();
-        assertThat(SchedulerFixture.verdict(plan, "fra").reason()).contains("capacity for 2 of the 4 pods");
+        assertThat(SchedulerFixture.verdict(plan, "fra").reason())
+                .contains("capacity for 2 of the 4 pods");
     }
 
     private Map<String, Integer> shares(MemberClusterFixture fra, WorkloadFixture job) {
-        return SchedulerFixture.shares(SchedulerFixture.decide(aFleet(fra, aCluster("lon")), job.requestWith(policy)));
+        return SchedulerFixture.shares(
+                SchedulerFixture.decide(aFleet(fra, aCluster("lon")), job.requestWith(policy)));
     }
 }

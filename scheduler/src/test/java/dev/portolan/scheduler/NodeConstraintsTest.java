@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -110,7 +110,8 @@ class NodeConstraintsTest {
 {} | allow the pod on 2 of its 3 nodes
 """)
     void explainsARefusal(String podSpec, String message) {
-        assertThat(SchedulerFixture.verdict(decide(podSpec, "3"), "fra").toString()).contains(message);
+        assertThat(SchedulerFixture.verdict(decide(podSpec, "3"), "fra").toString())
+                .contains(message);
     }
 
     @ParameterizedTest

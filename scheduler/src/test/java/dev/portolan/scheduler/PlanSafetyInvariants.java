@@ -4,15 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 
-/**
- * Assertions that hold for every plan, regardless of the policy's division and spread rules.
- */
+/** Assertions that hold for every plan, regardless of the policy's division and spread rules. */
 final class PlanSafetyInvariants {
     private PlanSafetyInvariants() {}
 
@@ -32,10 +30,12 @@ final class PlanSafetyInvariants {
             int onNodes =
                     member.status().nodeShapes().stream()
                             .mapToInt(shape ->
-                                    shape.free().fitCount(decision.scenario().pod()) * shape.count())
+                                    shape.free().fitCount(decision.scenario().pod())
+                                            * shape.count())
                             .sum();
             ReservedCapacity reservedCapacity = fleet.reservedCapacity().get(c);
-            ResourceVector reservedByOthers = reservedCapacity.total().minus(decision.scenario().pod().times(running));
+            ResourceVector reservedByOthers =
+                    reservedCapacity.total().minus(decision.scenario().pod().times(running));
             int inTotal =
                     member.status()
                             .allocatable()

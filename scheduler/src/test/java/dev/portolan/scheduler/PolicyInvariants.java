@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Assertions that a plan in Divide mode obeys its policy's limits, spread rules and {@code avoidDisruption}.
+ * Assertions that a plan in Divide mode obeys its policy's limits, spread rules and {@code
+ * avoidDisruption}.
  */
 final class PolicyInvariants {
     private PolicyInvariants() {}
@@ -25,9 +26,7 @@ final class PolicyInvariants {
         checkAvoidsDisruption(decision);
     }
 
-    /**
- * Only a maximum may leave a replica unplaced while capacity is available.
- */
+    /** Only a maximum may leave a replica unplaced while capacity is available. */
     private static void checkUsesAvailableCapacity(ScenarioDecision decision) {
         assertThat(decision.placed()).isLessThanOrEqualTo(decision.scenario().replicas());
         PlacementPolicy.Spec policy = decision.policy();
@@ -60,7 +59,9 @@ final class PolicyInvariants {
                             assertThat(decision.share(member))
                                     .as("%s gets at most %d", member.name(), limit.max())
                                     .isLessThanOrEqualTo(
-                                            Math.max(limit.max(), decision.previousReplicas(member)));
+                                            Math.max(
+                                                    limit.max(),
+                                                    decision.previousReplicas(member)));
                         }
                         floors.put(
                                 member,
@@ -77,7 +78,10 @@ final class PolicyInvariants {
                 && !decision.plan().clusters().isEmpty()) {
             floors.forEach((member, floor) ->
                     assertThat(decision.share(member))
-                            .as("%s must not exceed its minimum while another cluster is below its own", member.name())
+                            .as(
+                                    "%s must not exceed its minimum while another cluster is below"
+                                            + " its own",
+                                    member.name())
                             .isLessThanOrEqualTo(floor));
         }
     }
@@ -120,7 +124,8 @@ final class PolicyInvariants {
             PlacementVerdict verdict = decision.verdict(member);
             if (verdict.refusedBy().isEmpty()) {
                 assigned.merge(domainOf.apply(member), verdict.replicas(), Integer::sum);
-                spare.merge(domainOf.apply(member), verdict.fits() - verdict.replicas(), Integer::sum);
+                spare.merge(
+                        domainOf.apply(member), verdict.fits() - verdict.replicas(), Integer::sum);
             }
         }
         long used = assigned.values().stream().filter(count -> count > 0).count();
@@ -132,14 +137,17 @@ final class PolicyInvariants {
                 || !policy.replicas().weights().isEmpty()) {
             return;
         }
-        long usable = assigned.keySet().stream().filter(g -> assigned.get(g) + spare.get(g) > 0).count();
+        long usable =
+                assigned.keySet().stream().filter(g -> assigned.get(g) + spare.get(g) > 0).count();
         assertThat(used)
                 .as("groups used of %d", usable)
                 .isGreaterThanOrEqualTo(
                         Math.min(Math.min(rule.minGroups(), usable), decision.placed()));
         int largestShare = assigned.values().stream().mapToInt(count -> count).max().orElse(0);
         assigned.forEach((group, count) -> {
-            if (rule.maxSkew() > 0 && spare.get(group) > 0 && (count > 0 || rule.maxGroups() == 0)) {
+            if (rule.maxSkew() > 0
+                    && spare.get(group) > 0
+                    && (count > 0 || rule.maxGroups() == 0)) {
                 assertThat(largestShare - count)
                         .as("skew of %s", group)
                         .isLessThanOrEqualTo(rule.maxSkew());
@@ -166,9 +174,7 @@ final class PolicyInvariants {
         }
     }
 
-    /**
- * Returns true if the cluster may take new replicas.
- */
+    /** Returns true if the cluster may take new replicas. */
     private static boolean isAdmitted(PlacementVerdict verdict) {
         return verdict.refusedBy().isEmpty() && !verdict.reason().startsWith("keeps");
     }

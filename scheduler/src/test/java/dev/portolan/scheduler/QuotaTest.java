@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aConfigMap;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -13,8 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
@@ -24,9 +24,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/**
- * Tests of scheduling under namespace quotas. Each replica requests 3 cores.
- */
+/** Tests of scheduling under namespace quotas. Each replica requests 3 cores. */
 final class QuotaTest {
     private final Scheduler scheduler = Scheduler.standard();
 
@@ -51,7 +49,9 @@ final class QuotaTest {
         assertThat(plan.unplaced()).isEqualTo(2);
         assertThat(plan.reason())
                 .isEqualTo(
-                        "3 replicas, divided evenly: fra 1; 2 unplaced; quota team of namespace shop: 12 of 16 cpu used by others, 9 asked for, fits 1 of 3 replicas");
+                        "3 replicas, divided evenly: fra 1; 2 unplaced; quota team of namespace"
+                                + " shop: 12 of 16 cpu used by others, 9 asked for, fits 1 of 3"
+                                + " replicas");
         assertThat(verdict(plan, "lon").reason())
                 .startsWith(
                         "held back by quota team of namespace shop: 12 of 16 cpu used by others, 9"
@@ -86,7 +86,9 @@ final class QuotaTest {
         assertThat(plan.unplaced()).isEqualTo(3);
         assertThat(plan.reason())
                 .isEqualTo(
-                        "all 3 replicas are required (allOrNothing), but only 2 can be placed; quota team of namespace shop: 0 of 6 cpu used by others, 9 asked for, fits 2 of 3 replicas");
+                        "all 3 replicas are required (allOrNothing), but only 2 can be placed;"
+                            + " quota team of namespace shop: 0 of 6 cpu used by others, 9 asked"
+                            + " for, fits 2 of 3 replicas");
     }
 
     @Test
@@ -121,7 +123,9 @@ final class QuotaTest {
 
         Plan withoutFra = decide(web(4).withQuota("4", "cpu", "2", "fra"), aPolicy("all"));
         assertThat(shares(withoutFra)).isEqualTo(Map.of("lon", 4));
-        assertThat(withoutFra.capacityLimited()).as("a higher limit would improve the plan").isTrue();
+        assertThat(withoutFra.capacityLimited())
+                .as("a higher limit would improve the plan")
+                .isTrue();
         assertThat(verdict(withoutFra, "fra").reason())
                 .isEqualTo(
                         "quota team of namespace shop: 2 of 4 cpu on fra used by others, 12 asked"
@@ -146,13 +150,16 @@ final class QuotaTest {
     @Test
     void podsMustRequestALimitedResource() {
         ResourceVector noRequests = ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO);
-        Plan withoutRequests = decide(web(1).requesting(noRequests).withQuota("9", "cpu", "0"), evenly());
+        Plan withoutRequests =
+                decide(web(1).requesting(noRequests).withQuota("9", "cpu", "0"), evenly());
         assertThat(withoutRequests.clusters()).isEmpty();
         assertThat(withoutRequests.reason())
                 .contains("cpu is limited, and the pods do not say how much they request");
 
         Plan gpuQuotaOnly =
-                decide(web(1).requesting(noRequests).withQuota("0", "nvidia.com/gpu", "0"), evenly());
+                decide(
+                        web(1).requesting(noRequests).withQuota("0", "nvidia.com/gpu", "0"),
+                        evenly());
         assertThat(gpuQuotaOnly.unplaced()).isZero();
     }
 

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
 
@@ -29,7 +29,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A fleet, a workload and a policy generated deterministically from a seed, for property tests. Covers partly used nodes, reservations, taints, unready clusters, regions, shared zones, latencies, storage classes, protected volumes and policy fields. Immutable.
+ * A fleet, a workload and a policy generated deterministically from a seed, for property tests.
+ * Covers partly used nodes, reservations, taints, unready clusters, regions, shared zones,
+ * latencies, storage classes, protected volumes and policy fields. Immutable.
  */
 final class RandomPlacementScenario {
     static final Instant NOW = TRANSITION_TIME.plusSeconds(3600);
@@ -43,9 +45,7 @@ final class RandomPlacementScenario {
     private final ResourceVector pod;
     private final int replicas;
 
-    /**
- * The result of an earlier decision, if any. An empty list means that it placed nothing.
- */
+    /** The result of an earlier decision, if any. An empty list means that it placed nothing. */
     private final Optional<List<ClusterReplicas>> previousShares;
 
     private final FleetView fleet;
@@ -100,11 +100,10 @@ final class RandomPlacementScenario {
         return new RandomPlacementScenario(seed, clusters, policy, pod, count, previousShares);
     }
 
-    /**
- * Returns this scenario with the workload already assigned as given.
- */
+    /** Returns this scenario with the workload already assigned as given. */
     RandomPlacementScenario runningOn(List<ClusterReplicas> shares) {
-        return new RandomPlacementScenario(seed, clusters, policy, pod, replicas, Optional.of(shares));
+        return new RandomPlacementScenario(
+                seed, clusters, policy, pod, replicas, Optional.of(shares));
     }
 
     PlacementPolicy policy() {
@@ -158,18 +157,14 @@ final class RandomPlacementScenario {
         return fleet;
     }
 
-    /**
- * Returns the fleet built from the same members in a different order.
- */
+    /** Returns the fleet built from the same members in a different order. */
     FleetView shuffledFleet() {
         List<MemberClusterFixture> shuffled = new ArrayList<>(fixtures());
         Collections.shuffle(shuffled, new Random(seed));
         return view(shuffled);
     }
 
-    /**
- * Returns the fleet with extra nodes in one cluster.
- */
+    /** Returns the fleet with extra nodes in one cluster. */
     FleetView largerFleet() {
         List<MemberClusterFixture> larger = fixtures();
         Random random = new Random(seed);
@@ -203,7 +198,8 @@ final class RandomPlacementScenario {
                         random.nextBoolean() ? Taint.Effect.NoSchedule : Taint.Effect.NoExecute);
             }
             if (random.nextInt(10) == 0) {
-                cluster.notReadySince(random.nextBoolean() ? TRANSITION_TIME : NOW.minusSeconds(60));
+                cluster.notReadySince(
+                        random.nextBoolean() ? TRANSITION_TIME : NOW.minusSeconds(60));
             }
             if (random.nextInt(20) == 0) {
                 cluster.withoutApi("apps/v1/StatefulSet");
@@ -221,7 +217,12 @@ final class RandomPlacementScenario {
             }
             ResourceVector reservedByOthers = node(random.nextInt(4), random.nextInt(8), 0);
             cluster.withPendingReservation(
-                    new ResourceVector(reservedByOthers.cpu(), reservedByOthers.memory(), Bytes.ZERO, 0, Map.of())
+                    new ResourceVector(
+                                    reservedByOthers.cpu(),
+                                    reservedByOthers.memory(),
+                                    Bytes.ZERO,
+                                    0,
+                                    Map.of())
                             .plus(pod.times(runningOn("c" + c))));
             fixtures.add(cluster);
         }
@@ -265,10 +266,12 @@ final class RandomPlacementScenario {
         if (random.nextInt(4) == 0) {
             policy.withReplicaLimits(
                     random.nextInt(4), 4 + random.nextInt(8), "c" + random.nextInt(clusters));
-            policy.withReplicaLimits(random.nextInt(3), random.nextBoolean() ? 0 : 3 + random.nextInt(8));
+            policy.withReplicaLimits(
+                    random.nextInt(3), random.nextBoolean() ? 0 : 3 + random.nextInt(8));
         }
         if (random.nextInt(5) == 0) {
-            policy.withClusterGroup("first", "c0", "c1", "c2").withClusterGroup("second", "c2", "c3", "c4", "c5");
+            policy.withClusterGroup("first", "c0", "c1", "c2")
+                    .withClusterGroup("second", "c2", "c3", "c4", "c5");
         }
         if (random.nextInt(5) == 0) {
             policy.allOrNothing();
@@ -293,7 +296,8 @@ final class RandomPlacementScenario {
 
     private static void spread(Random random, PolicyFixture policy) {
         if (random.nextInt(3) == 0) {
-            String topologyKey = List.of("region", "zone", "provider", "rack").get(random.nextInt(4));
+            String topologyKey =
+                    List.of("region", "zone", "provider", "rack").get(random.nextInt(4));
             int maxGroups = random.nextInt(3);
             policy.withSpread(
                     topologyKey,
@@ -311,7 +315,9 @@ final class RandomPlacementScenario {
             }
         } else if (random.nextBoolean()) {
             int maxGroups = random.nextInt(4);
-            policy.withMinClusters(maxGroups == 0 ? random.nextInt(3) : random.nextInt(maxGroups + 1)).withMaxClusters(maxGroups);
+            policy.withMinClusters(
+                            maxGroups == 0 ? random.nextInt(3) : random.nextInt(maxGroups + 1))
+                    .withMaxClusters(maxGroups);
         }
     }
 

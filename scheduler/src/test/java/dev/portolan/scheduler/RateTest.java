@@ -1,15 +1,15 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.placement.FleetView;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule.Division;
 
 import org.junit.jupiter.api.Test;
@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/**
- * Tests of the cost and carbon scores.
- */
+/** Tests of the cost and carbon scores. */
 final class RateTest {
     private static final FleetView FLEET =
             aFleet(

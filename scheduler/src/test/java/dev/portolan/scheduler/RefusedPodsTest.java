@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 import static dev.portolan.scheduler.SchedulerFixture.NOW;
@@ -33,7 +33,12 @@ final class RefusedPodsTest {
         assertThat(shares(decide(fleet, request, NOW.plusSeconds(14))))
                 .isEqualTo(Map.of("fra", 3, "lon", 3));
         assertThat(shares(decideAfterGracePeriod(request))).isEqualTo(Map.of("fra", 1, "lon", 5));
-        assertThat(shares(decideAfterGracePeriod(web(1).placedOn("fra", 1).placedOn("lon", 5).requestWith(evenly))))
+        assertThat(
+                        shares(
+                                decideAfterGracePeriod(
+                                        web(1).placedOn("fra", 1)
+                                                .placedOn("lon", 5)
+                                                .requestWith(evenly))))
                 .as("the next decision")
                 .isEqualTo(Map.of("fra", 1, "lon", 5));
     }
@@ -48,16 +53,24 @@ final class RefusedPodsTest {
 
     @Test
     void leavesRefusedReplicasInPlaceIfNoOtherClusterTakesThem() {
-        Plan plan = decideAfterGracePeriod(web(1).placedOn("fra", 6).requestWith(evenly.onClusters("fra")));
+        Plan plan =
+                decideAfterGracePeriod(
+                        web(1).placedOn("fra", 6).requestWith(evenly.onClusters("fra")));
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 6));
         assertThat(plan.unplaced()).isEqualTo(5);
     }
 
     @Test
     void aDuplicateLeavesOnlyForAnotherCluster() {
-        assertThat(shares(decideAfterGracePeriod(web(0).placedOn("fra", 6).requestWith(aPolicy("p").withMaxClusters(1)))))
+        assertThat(
+                        shares(
+                                decideAfterGracePeriod(
+                                        web(0).placedOn("fra", 6)
+                                                .requestWith(aPolicy("p").withMaxClusters(1)))))
                 .isEqualTo(Map.of("lon", 6));
-        Plan everywhere = decideAfterGracePeriod(web(0).placedOn("fra", 6).placedOn("lon", 6).requestWith(aPolicy("p")));
+        Plan everywhere =
+                decideAfterGracePeriod(
+                        web(0).placedOn("fra", 6).placedOn("lon", 6).requestWith(aPolicy("p")));
         assertThat(shares(everywhere)).isEqualTo(Map.of("fra", 6, "lon", 6));
         assertThat(everywhere.unplaced()).isEqualTo(6);
     }

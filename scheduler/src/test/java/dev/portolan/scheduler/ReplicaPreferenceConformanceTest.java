@@ -1,8 +1,8 @@
 package dev.portolan.scheduler;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -30,9 +30,12 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs the cases of KubeFed's ReplicaSchedulingPreference and KubeAdmiral's planner, from {@code shared/spec/cases/replica-preference-cases.json}. Each case must match upstream or a known difference in every mode.
- * 
- * <p>Equivalent clusters may swap shares: upstream breaks ties by a hash of the name, Portolan by score and name.
+ * Runs the cases of KubeFed's ReplicaSchedulingPreference and KubeAdmiral's planner, from {@code
+ * shared/spec/cases/replica-preference-cases.json}. Each case must match upstream or a known
+ * difference in every mode.
+ *
+ * <p>Equivalent clusters may swap shares: upstream breaks ties by a hash of the name, Portolan by
+ * score and name.
  */
 final class ReplicaPreferenceConformanceTest {
     private static final int UNLIMITED_PODS = 1_000_000;
@@ -42,7 +45,8 @@ final class ReplicaPreferenceConformanceTest {
             Map.of(
                     "A022 avoiding disruption",
                     new KnownDifference(
-                            "new replicas go to the emptiest clusters; upstream rounds ideal shares that are never reached",
+                            "new replicas go to the emptiest clusters; upstream rounds ideal shares"
+                                    + " that are never reached",
                             "{a=10, b=10, c=30}"));
 
     @TestFactory
@@ -64,7 +68,11 @@ final class ReplicaPreferenceConformanceTest {
                     List<DynamicTest> modes = new ArrayList<>();
                     if (testCase.has("expectedAllModes")) {
                         for (boolean avoidsDisruption : new boolean[] {false, true}) {
-                            modes.add(plannerTest(testCase, avoidsDisruption, testCase.path("expectedAllModes")));
+                            modes.add(
+                                    plannerTest(
+                                            testCase,
+                                            avoidsDisruption,
+                                            testCase.path("expectedAllModes")));
                         }
                     }
                     testCase.path("expected")
@@ -72,7 +80,9 @@ final class ReplicaPreferenceConformanceTest {
                             .forEach(mode ->
                                     modes.add(
                                             plannerTest(
-                                                    testCase, avoidsDisruption(mode.getKey()), mode.getValue())));
+                                                    testCase,
+                                                    avoidsDisruption(mode.getKey()),
+                                                    mode.getValue())));
                     assertThat(modes).as("modes of %s", testCase.path("id")).hasSizeGreaterThan(1);
                     return modes.stream();
                 });
@@ -87,7 +97,8 @@ final class ReplicaPreferenceConformanceTest {
         };
     }
 
-    private static DynamicTest plannerTest(JsonNode testCase, boolean avoidsDisruption, JsonNode expected) {
+    private static DynamicTest plannerTest(
+            JsonNode testCase, boolean avoidsDisruption, JsonNode expected) {
         return test(
                 testCase,
                 avoidsDisruption ? " avoiding disruption" : " rebalancing",
@@ -97,18 +108,24 @@ final class ReplicaPreferenceConformanceTest {
     }
 
     private static DynamicTest test(
-            JsonNode testCase, String mode, boolean avoidsDisruption, JsonNode capacity, JsonNode expected) {
+            JsonNode testCase,
+            String mode,
+            boolean avoidsDisruption,
+            JsonNode capacity,
+            JsonNode expected) {
         String id = testCase.path("id").asText() + mode;
         return DynamicTest.dynamicTest(
                 id + " " + testCase.path("source").asText().replaceAll(".*::", ""),
                 () -> {
                     Plan plan = decide(testCase, avoidsDisruption, capacity);
                     int placed = plan.clusters().stream().mapToInt(s -> s.replicas()).sum();
-                    assertThat(placed + plan.unplaced()).isEqualTo(testCase.path("replicas").asInt());
+                    assertThat(placed + plan.unplaced())
+                            .isEqualTo(testCase.path("replicas").asInt());
                     Map<String, Integer> ours = SchedulerConformance.shares(plan);
                     Map<String, Integer> upstream = new TreeMap<>();
                     expected.properties()
-                            .forEach(entry -> upstream.put(entry.getKey(), entry.getValue().asInt()));
+                            .forEach(entry ->
+                                    upstream.put(entry.getKey(), entry.getValue().asInt()));
                     SchedulerConformance.assertConforms(
                             id,
                             normalize(testCase, lowerCased(ours)),
@@ -133,7 +150,9 @@ final class ReplicaPreferenceConformanceTest {
             applyPreference(policy, testCase.path("preferences").path("*"));
         }
         WorkloadFixture workload =
-                aDeployment("web").withReplicas(testCase.path("replicas").asInt()).requesting("1", "1Gi");
+                aDeployment("web")
+                        .withReplicas(testCase.path("replicas").asInt())
+                        .requesting("1", "1Gi");
         testCase.path("previous")
                 .properties()
                 .forEach(entry -> {
@@ -141,7 +160,8 @@ final class ReplicaPreferenceConformanceTest {
                     int runnable = capacity.path(entry.getKey()).asInt(UNLIMITED_PODS);
                     workload.placedOn(name(entry.getKey()), assigned);
                     if (assigned > runnable) {
-                        workload.withPendingPods(name(entry.getKey()), assigned - runnable, LONG_AGO);
+                        workload.withPendingPods(
+                                name(entry.getKey()), assigned - runnable, LONG_AGO);
                     }
                 });
         return SchedulerConformance.rankingBy(Map.of())
@@ -151,14 +171,16 @@ final class ReplicaPreferenceConformanceTest {
                                                 .map(name ->
                                                         SchedulerConformance.withPodCapacity(
                                                                 aCluster(name(name)),
-                                                                capacity.path(name).asInt(UNLIMITED_PODS)))
+                                                                capacity.path(name)
+                                                                        .asInt(UNLIMITED_PODS)))
                                                 .toList())
                                 .build(),
                         workload.requestWith(policy),
                         TRANSITION_TIME);
     }
 
-    private static void applyPreference(PolicyFixture policy, JsonNode preference, String... clusters) {
+    private static void applyPreference(
+            PolicyFixture policy, JsonNode preference, String... clusters) {
         policy.withWeights(preference.path("weight").asInt(), clusters);
         policy.withReplicaLimits(
                 preference.path("minReplicas").asInt(),
@@ -167,8 +189,9 @@ final class ReplicaPreferenceConformanceTest {
     }
 
     /**
- * Formats the shares, sorted within each set of equivalent clusters so that tie-breaking does not matter.
- */
+     * Formats the shares, sorted within each set of equivalent clusters so that tie-breaking does
+     * not matter.
+     */
     private static String normalize(JsonNode testCase, Map<String, Integer> shares) {
         Map<String, List<String>> equivalentClusters = new TreeMap<>();
         for (String cluster : clusters(testCase)) {
@@ -181,7 +204,9 @@ final class ReplicaPreferenceConformanceTest {
                             + testCase.path("capacity").path(cluster)
                             + " "
                             + testCase.path("actualCapacity").path(cluster);
-            equivalentClusters.computeIfAbsent(signature, key -> new ArrayList<>()).add(name(cluster));
+            equivalentClusters
+                    .computeIfAbsent(signature, key -> new ArrayList<>())
+                    .add(name(cluster));
         }
         Map<String, Integer> ordered = new TreeMap<>();
         for (List<String> names : equivalentClusters.values()) {

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.FleetFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -35,9 +35,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/**
- * Property tests of anti-affinity and quotas over random fleets. A failure reports its seed.
- */
+/** Property tests of anti-affinity and quotas over random fleets. A failure reports its seed. */
 final class RestrictionsPropertiesTest {
     private static final Instant NOW = TRANSITION_TIME.plusSeconds(3600);
     private static final List<ReplicaRule.Division> DIVISIONS =
@@ -100,12 +98,14 @@ final class RestrictionsPropertiesTest {
         return clusters.get(random.nextInt(clusters.size())).name().value();
     }
 
-    private static List<String> clustersInSameDomain(FleetFixture fleet, String neighbourCluster, String topologyKey) {
+    private static List<String> clustersInSameDomain(
+            FleetFixture fleet, String neighbourCluster, String topologyKey) {
         String region = fleet.cluster(neighbourCluster).build().spec().region();
         return fleet.build().members().stream()
                 .filter(member ->
                         member.name().value().equals(neighbourCluster)
-                                || (topologyKey.equals("region") && member.spec().region().equals(region)))
+                                || (topologyKey.equals("region")
+                                        && member.spec().region().equals(region)))
                 .map(member -> member.name().value())
                 .toList();
     }
@@ -122,7 +122,8 @@ final class RestrictionsPropertiesTest {
         WorkloadFixture limited = workload.get();
         if (random.nextBoolean()) {
             Plan before =
-                    scheduler.decide(fleet, workload.get().withReplicas(3).requestWith(policy), NOW);
+                    scheduler.decide(
+                            fleet, workload.get().withReplicas(3).requestWith(policy), NOW);
             applyPlan(limited, before);
         }
         limited.withQuota(Integer.toString(random.nextInt(9)), "cpu", "1");
@@ -134,7 +135,8 @@ final class RestrictionsPropertiesTest {
         Map<ClusterName, Integer> previous = shares(request);
         Map<ClusterName, Integer> assigned = shares(plan);
         for (QuotaLimit limit : request.quotas()) {
-            int before = limit.cluster().map(c -> previous.getOrDefault(c, 0)).orElse(sum(previous));
+            int before =
+                    limit.cluster().map(c -> previous.getOrDefault(c, 0)).orElse(sum(previous));
             int after = limit.cluster().map(c -> assigned.getOrDefault(c, 0)).orElse(sum(assigned));
             assertThat(
                             after <= before
@@ -144,20 +146,24 @@ final class RestrictionsPropertiesTest {
         }
         assertThat(sum(assigned))
                 .as("seed %d: retained replicas", seed)
-                .isGreaterThanOrEqualTo(Math.min(replicas, retainedWithoutQuotas(fleet, request, policy)));
+                .isGreaterThanOrEqualTo(
+                        Math.min(replicas, retainedWithoutQuotas(fleet, request, policy)));
     }
 
-    /**
- * Returns the number of current replicas that a decision without quotas keeps.
- */
-    private int retainedWithoutQuotas(FleetView fleet, PlacementRequest request, PolicyFixture policy) {
+    /** Returns the number of current replicas that a decision without quotas keeps. */
+    private int retainedWithoutQuotas(
+            FleetView fleet, PlacementRequest request, PolicyFixture policy) {
         Map<ClusterName, Integer> previous = shares(request);
         WorkloadFixture unlimited =
-                aDeployment("web").requesting("500m", "64Mi").withReplicas(Math.max(1, sum(previous)));
+                aDeployment("web")
+                        .requesting("500m", "64Mi")
+                        .withReplicas(Math.max(1, sum(previous)));
         previous.forEach((cluster, count) -> unlimited.placedOn(cluster.value(), count));
         return previous.isEmpty()
                 ? 0
-                : Math.min(sum(previous), sum(shares(scheduler.decide(fleet, unlimited.requestWith(policy), NOW))));
+                : Math.min(
+                        sum(previous),
+                        sum(shares(scheduler.decide(fleet, unlimited.requestWith(policy), NOW))));
     }
 
     private static int sum(Map<ClusterName, Integer> shares) {

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
@@ -26,9 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 
-/**
- * Tests of when the replicas of a running workload stay and when they move.
- */
+/** Tests of when the replicas of a running workload stay and when they move. */
 final class RunningWorkloadTest {
     @Test
     void antiAffinityEvictsOnlyReplicasThatFitElsewhere() {
@@ -40,7 +38,10 @@ final class RunningWorkloadTest {
                         .withReplicas(3)
                         .requesting("1", "1Gi")
                         .placedOn("fra", 3)
-                        .requestWith(aPolicy("p").dividing(Division.Even).withAntiAffinity("batch", "cluster"));
+                        .requestWith(
+                                aPolicy("p")
+                                        .dividing(Division.Even)
+                                        .withAntiAffinity("batch", "cluster"));
 
         Plan plan = decide(fleet, request);
 
@@ -48,7 +49,9 @@ final class RunningWorkloadTest {
         assertThat(plan.capacityLimited()).isTrue();
         assertThat(verdict(plan, "fra").reason())
                 .isEqualTo(
-                        "keeps 2 of its 3, which fit nowhere else, although deployment/batch runs on fra, which violates the anti-affinity of PlacementPolicy shop/p");
+                        "keeps 2 of its 3, which fit nowhere else, although deployment/batch runs"
+                                + " on fra, which violates the anti-affinity of PlacementPolicy"
+                                + " shop/p");
     }
 
     @Test
@@ -122,7 +125,8 @@ final class RunningWorkloadTest {
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 2, "lon", 1));
         assertThat(verdict(plan, "fra").reason())
                 .startsWith(
-                        "keeps 2 of its 3, which fit nowhere else, although fra has the taint maintenance:NoExecute");
+                        "keeps 2 of its 3, which fit nowhere else, although fra has the taint"
+                                + " maintenance:NoExecute");
     }
 
     @Test
@@ -209,7 +213,9 @@ final class RunningWorkloadTest {
     void leavesAnUnreachableClusterOnlyIfItHasStoppedServing(String serving, String cluster) {
         FleetFixture fleet =
                 aFleet(
-                        aCluster("fra").notReadySince(TRANSITION_TIME).withServingCondition(serving, TRANSITION_TIME),
+                        aCluster("fra")
+                                .notReadySince(TRANSITION_TIME)
+                                .withServingCondition(serving, TRANSITION_TIME),
                         aCluster("lon"));
         PlacementRequest request =
                 aDeployment("web")

@@ -2,15 +2,16 @@ package dev.portolan.scheduler;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 
 import java.util.List;
 
 /**
- * A random test scenario and the plan that the scheduler made for it; the input of the invariant checks.
+ * A random test scenario and the plan that the scheduler made for it; the input of the invariant
+ * checks.
  */
 record ScenarioDecision(RandomPlacementScenario scenario, Plan plan) {
     PlacementPolicy.Spec policy() {
@@ -25,9 +26,7 @@ record ScenarioDecision(RandomPlacementScenario scenario, Plan plan) {
         return scenario.replicas() > 0 && policy().replicas().mode() == ReplicaRule.Mode.Divide;
     }
 
-    /**
- * Returns true if the policy cannot exclude a cluster that passed the filters.
- */
+    /** Returns true if the policy cannot exclude a cluster that passed the filters. */
     boolean isUnrestricted() {
         return policy().clusterGroups().isEmpty()
                 && policy().spread().stream().allMatch(rule -> rule.maxGroups() == 0)
@@ -48,9 +47,7 @@ record ScenarioDecision(RandomPlacementScenario scenario, Plan plan) {
         return share(member.name());
     }
 
-    /**
- * Returns the replicas that the plan assigns to a cluster.
- */
+    /** Returns the replicas that the plan assigns to a cluster. */
     int share(ClusterName cluster) {
         return plan.clusters().stream()
                 .filter(share -> share.cluster().equals(cluster))
@@ -58,9 +55,7 @@ record ScenarioDecision(RandomPlacementScenario scenario, Plan plan) {
                 .sum();
     }
 
-    /**
- * Returns the total replicas that the plan assigns.
- */
+    /** Returns the total replicas that the plan assigns. */
     int placed() {
         return plan.clusters().stream().mapToInt(share -> share.replicas()).sum();
     }

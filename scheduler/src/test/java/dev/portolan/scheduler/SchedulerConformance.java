@@ -23,19 +23,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Test support for running the cases of other schedulers, from {@code shared/spec/cases}, against this one.
+ * Test support for running the cases of other schedulers, from {@code shared/spec/cases}, against
+ * this one.
  */
 final class SchedulerConformance {
     /**
- * A case in which Portolan deliberately differs.
- * @param rationale a summary of the reason in docs/decisions/0006
- * @param ours Portolan's result
- */
+     * A case in which Portolan deliberately differs.
+     *
+     * @param rationale a summary of the reason in docs/decisions/0006
+     * @param ours Portolan's result
+     */
     record KnownDifference(String rationale, String ours) {}
 
-    /**
- * Returns the scores that a case specifies, and 0 for other clusters.
- */
+    /** Returns the scores that a case specifies, and 0 for other clusters. */
     record FixedScorer(Map<String, Double> scores) implements ClusterScorer {
         @Override
         public String name() {
@@ -64,9 +64,7 @@ final class SchedulerConformance {
 
     private SchedulerConformance() {}
 
-    /**
- * Reads one list of cases from a file. Skips the test if the file is missing.
- */
+    /** Reads one list of cases from a file. Skips the test if the file is missing. */
     static List<JsonNode> read(String fileName, String list) throws IOException {
         for (Path directory = Path.of("").toAbsolutePath();
                 directory != null;
@@ -83,19 +81,17 @@ final class SchedulerConformance {
         return List.of();
     }
 
-    /**
- * Returns a scheduler that ranks clusters only by the given scores.
- */
+    /** Returns a scheduler that ranks clusters only by the given scores. */
     static Scheduler rankingBy(Map<String, Double> scores) {
         SchedulerProfile standard = SchedulerProfile.standard();
         return new Scheduler(
                 new SchedulerProfile(
-                        standard.filters(), List.of(new FixedScorer(scores)), standard.divisions()));
+                        standard.filters(),
+                        List.of(new FixedScorer(scores)),
+                        standard.divisions()));
     }
 
-    /**
- * Gives the cluster capacity for the given number of one-core pods.
- */
+    /** Gives the cluster capacity for the given number of one-core pods. */
     static MemberClusterFixture withPodCapacity(MemberClusterFixture cluster, int pods) {
         return pods == 0 ? cluster.withoutNodes() : cluster.withNodes(pods, 1, 4);
     }
@@ -109,15 +105,22 @@ final class SchedulerConformance {
     }
 
     /**
- * Asserts that the result matches upstream or a known difference. Also fails if a known difference is obsolete.
- */
-    static void assertConforms(String id, String ours, String upstream, Map<String, KnownDifference> knownDifferences) {
+     * Asserts that the result matches upstream or a known difference. Also fails if a known
+     * difference is obsolete.
+     */
+    static void assertConforms(
+            String id,
+            String ours,
+            String upstream,
+            Map<String, KnownDifference> knownDifferences) {
         KnownDifference difference = knownDifferences.get(id);
         if (difference == null) {
             assertThat(ours).as(id).isEqualTo(upstream);
         } else {
             assertThat(ours).as("%s: %s", id, difference.rationale()).isEqualTo(difference.ours());
-            assertThat(ours).as("%s now matches upstream; remove it from the known differences", id).isNotEqualTo(upstream);
+            assertThat(ours)
+                    .as("%s now matches upstream; remove it from the known differences", id)
+                    .isNotEqualTo(upstream);
         }
     }
 }

@@ -5,17 +5,15 @@ import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.PlacementRequest;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * Test support that runs the standard scheduler and reads plans by cluster name.
- */
+/** Test support that runs the standard scheduler and reads plans by cluster name. */
 final class SchedulerFixture {
     /** An hour after the clusters have joined. */
     static final Instant NOW = TRANSITION_TIME.plus(Duration.ofHours(1));
@@ -32,9 +30,7 @@ final class SchedulerFixture {
         return SCHEDULER.decide(fleet.build(), request, now);
     }
 
-    /**
- * Returns the assigned replicas by cluster name.
- */
+    /** Returns the assigned replicas by cluster name. */
     static Map<String, Integer> shares(Plan plan) {
         Map<String, Integer> shares = new LinkedHashMap<>();
         for (ClusterReplicas share : plan.clusters()) {

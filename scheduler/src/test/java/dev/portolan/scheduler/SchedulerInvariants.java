@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Checks all scheduler invariants for a {@link RandomPlacementScenario}. Expected values come from the member reports and the policy, independently of the scheduler's code.
+ * Checks all scheduler invariants for a {@link RandomPlacementScenario}. Expected values come from
+ * the member reports and the policy, independently of the scheduler's code.
  */
 final class SchedulerInvariants {
     private final Scheduler scheduler;
@@ -20,9 +21,7 @@ final class SchedulerInvariants {
         this.scheduler = scheduler;
     }
 
-    /**
- * Checks the scenario of one seed. A failure reports the seed and the plan.
- */
+    /** Checks the scenario of one seed. A failure reports the seed and the plan. */
     void check(long seed) {
         RandomPlacementScenario scenario = RandomPlacementScenario.of(seed);
         ScenarioDecision decision = decide(scenario, scenario.fleet());
@@ -74,8 +73,9 @@ final class SchedulerInvariants {
     }
 
     /**
- * Skips running workloads under a restrictive policy, which may exceed a maximum if they fit nowhere else.
- */
+     * Skips running workloads under a restrictive policy, which may exceed a maximum if they fit
+     * nowhere else.
+     */
     private void checkMoreCapacityPlacesNoFewer(ScenarioDecision decision) {
         RandomPlacementScenario scenario = decision.scenario();
         if (!scenario.running().isEmpty() && !decision.isUnrestricted()) {
@@ -86,9 +86,7 @@ final class SchedulerInvariants {
                 .isLessThanOrEqualTo(decision.plan().unplaced());
     }
 
-    /**
- * Skips Pack, which may repack into better clusters when it needs another one.
- */
+    /** Skips Pack, which may repack into better clusters when it needs another one. */
     private void checkScaleUpRemovesNothing(ScenarioDecision decision) {
         ReplicaRule rule = decision.policy().replicas();
         boolean isRepacked =
@@ -101,7 +99,9 @@ final class SchedulerInvariants {
         }
         List<ClusterReplicas> shares = decision.plan().clusters();
         RandomPlacementScenario scaledUp =
-                decision.scenario().runningOn(shares).withReplicas(decision.scenario().replicas() + 1);
+                decision.scenario()
+                        .runningOn(shares)
+                        .withReplicas(decision.scenario().replicas() + 1);
         ScenarioDecision larger = decide(scaledUp, scaledUp.fleet());
         shares.forEach(share ->
                 assertThat(larger.share(share.cluster()))
@@ -110,10 +110,12 @@ final class SchedulerInvariants {
     }
 
     /**
- * Replicas must not move unless the input changes. Moving a running workload changes its stability scores, so one follow-up decision may still differ.
- */
+     * Replicas must not move unless the input changes. Moving a running workload changes its
+     * stability scores, so one follow-up decision may still differ.
+     */
     private void checkReschedulingIsStable(ScenarioDecision decision) {
-        ScenarioDecision settled = decision.scenario().running().isEmpty() ? decision : reschedule(decision);
+        ScenarioDecision settled =
+                decision.scenario().running().isEmpty() ? decision : reschedule(decision);
         assertThat(reschedule(settled).plan().clusters())
                 .as("clusters after rescheduling")
                 .isEqualTo(settled.plan().clusters());

@@ -22,8 +22,9 @@ import java.util.Map;
 
 /**
  * Checks the scheduler's invariants on as many random scenarios as a time budget allows.
- * 
- * <p>A failure reports its seed. {@code -Dportolan.seed=N} replays it, {@code -Dportolan.seeds=N} runs seeds 1 to N, and {@code -Dportolan.first=M} resumes at M.
+ *
+ * <p>A failure reports its seed. {@code -Dportolan.seed=N} replays it, {@code -Dportolan.seeds=N}
+ * runs seeds 1 to N, and {@code -Dportolan.first=M} resumes at M.
  */
 final class SchedulerPropertiesTest {
     private static final Duration TIME_BUDGET = Duration.ofSeconds(12);
@@ -43,7 +44,9 @@ final class SchedulerPropertiesTest {
 
         @Override
         public double[] score(SchedulingContext context, int[] clusters) {
-            return Arrays.stream(clusters).mapToDouble(c -> context.isAssignedTo(c) ? 0 : 100).toArray();
+            return Arrays.stream(clusters)
+                    .mapToDouble(c -> context.isAssignedTo(c) ? 0 : 100)
+                    .toArray();
         }
 
         @Override
@@ -52,9 +55,7 @@ final class SchedulerPropertiesTest {
         }
     }
 
-    /**
- * Deliberate scheduler bugs that the invariants must detect.
- */
+    /** Deliberate scheduler bugs that the invariants must detect. */
     enum InjectedBug {
         IGNORES_TAINTS {
             @Override
@@ -90,7 +91,8 @@ final class SchedulerPropertiesTest {
             @Override
             SchedulerProfile profile() {
                 SchedulerProfile standard = SchedulerProfile.standard();
-                return new SchedulerProfile(standard.filters(), List.of(new AlwaysMoveScorer()), standard.divisions());
+                return new SchedulerProfile(
+                        standard.filters(), List.of(new AlwaysMoveScorer()), standard.divisions());
             }
         };
 

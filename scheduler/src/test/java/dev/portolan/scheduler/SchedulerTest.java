@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aConfigMap;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -13,11 +13,11 @@ import static dev.portolan.scheduler.SchedulerFixture.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.FleetFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.PlacementRequest;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule.Division;
 
 import org.junit.jupiter.api.Test;
@@ -27,9 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Tests of the whole algorithm on workloads that are not placed yet.
- */
+/** Tests of the whole algorithm on workloads that are not placed yet. */
 final class SchedulerTest {
     @Test
     void duplicatesToEveryClusterThatIsAllowed() {
@@ -102,15 +100,16 @@ final class SchedulerTest {
 
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 3, "lon", 2));
         assertThat(plan.unplaced()).isEqualTo(4);
-        assertThat(plan.reason())
-                .isEqualTo("9 replicas, divided evenly: fra 3, lon 2; 4 unplaced");
+        assertThat(plan.reason()).isEqualTo("9 replicas, divided evenly: fra 3, lon 2; 4 unplaced");
     }
 
     @Test
     void explainsTheShortageOfEachCluster() {
         Plan plan =
                 decide(
-                        aFleet(aCluster("fra").withFreeCpu(4, 16, 2500), aCluster("lon").withCores(1)),
+                        aFleet(
+                                aCluster("fra").withFreeCpu(4, 16, 2500),
+                                aCluster("lon").withCores(1)),
                         aDeployment("db")
                                 .requesting("4", "1Gi")
                                 .requestWith(aPolicy("p").dividing(Division.Pack)));
@@ -129,14 +128,16 @@ final class SchedulerTest {
         PlacementRequest request =
                 aDeployment("web")
                         .withReplicas(2)
-                        .requestWith(aPolicy("p").dividing(Division.Even).withAffinity("db", "cluster"));
+                        .requestWith(
+                                aPolicy("p").dividing(Division.Even).withAffinity("db", "cluster"));
 
         Plan waiting = decide(aFleet(aCluster("fra"), aCluster("lon")), request);
         assertThat(waiting.clusters()).isEmpty();
         assertThat(waiting.unplaced()).isEqualTo(2);
         assertThat(waiting.reason())
                 .isEqualTo(
-                        "waits for a workload with app=db, but none is running; refused by workload-affinity: 2");
+                        "waits for a workload with app=db, but none is running; refused by"
+                                + " workload-affinity: 2");
 
         Plan placed =
                 decide(aFleet(aCluster("fra"), aCluster("lon")).withWorkload("db", "lon"), request);
@@ -164,7 +165,8 @@ final class SchedulerTest {
                 .extracting(PlacementVerdict.Score::name, PlacementVerdict.Score::detail)
                 .contains(
                         org.assertj.core.groups.Tuple.tuple(
-                                "latency-to-clients", "46.0 ms to 2 declared clients, weighted mean"));
+                                "latency-to-clients",
+                                "46.0 ms to 2 declared clients, weighted mean"));
     }
 
     @Test
@@ -178,7 +180,8 @@ final class SchedulerTest {
                                 .withService("shop", "orders", "tyo", 1),
                         aDeployment("cart")
                                 .calling("orders")
-                                .requestWith(aPolicy("p").dividing(Division.Pack).withMaxClusters(1)));
+                                .requestWith(
+                                        aPolicy("p").dividing(Division.Pack).withMaxClusters(1)));
 
         assertThat(shares(plan)).isEqualTo(Map.of("tyo", 1));
     }

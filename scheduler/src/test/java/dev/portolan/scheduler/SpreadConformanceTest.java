@@ -1,8 +1,8 @@
 package dev.portolan.scheduler;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -11,8 +11,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.FleetView;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.scheduler.SchedulerConformance.KnownDifference;
 import dev.portolan.scheduler.fleet.FleetIndex;
@@ -33,7 +33,8 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs Karmada's cases for selecting regions and clusters, from {@code shared/spec/cases/spread-cases.json}. Each case must match upstream or a known difference.
+ * Runs Karmada's cases for selecting regions and clusters, from {@code
+ * shared/spec/cases/spread-cases.json}. Each case must match upstream or a known difference.
  */
 final class SpreadConformanceTest {
     private static final Map<String, KnownDifference> DIFFERENCES =
@@ -46,7 +47,8 @@ final class SpreadConformanceTest {
                             "[R2, R4]"),
                     "S019",
                     new KnownDifference(
-                            "the limit of 2 clusters also applies to static weights, and the two must fit all 120",
+                            "the limit of 2 clusters also applies to static weights, and the two"
+                                    + " must fit all 120",
                             "[member3, member4]"),
                     "S022",
                     new KnownDifference(
@@ -89,19 +91,23 @@ final class SpreadConformanceTest {
             case "selectByCluster" -> sortedNames(testCase.path("expectedClustersInOrder"));
             case "selectClusters" -> sortedNames(testCase.path("expectedClustersAnyOrder"));
             case "compareGroupScore" ->
-                    testCase.path("expectGroup1ScoreGreaterOrEqual").asBoolean() ? "first" : "second";
+                    testCase.path("expectGroup1ScoreGreaterOrEqual").asBoolean()
+                            ? "first"
+                            : "second";
             // Karmada's score is 1000 times the group's capacity plus its mean cluster score.
             case "groupScore" -> String.valueOf(testCase.path("expectedScore").asInt() / 1000);
             default ->
                     inOrder(testCase.path("expectedClusterOrder"))
                             + "; groups: "
-                            + testCase.path("expected" + capitalised(innermostSpreadField(testCase)) + "Count").asInt();
+                            + testCase.path(
+                                            "expected"
+                                                    + capitalised(innermostSpreadField(testCase))
+                                                    + "Count")
+                                    .asInt();
         };
     }
 
-    /**
- * Models a minimum total of N clusters as N replicas on clusters that fit one each.
- */
+    /** Models a minimum total of N clusters as N replicas on clusters that fit one each. */
     private static String selectRegions(JsonNode testCase) {
         List<MemberClusterFixture> clusters = new ArrayList<>();
         Map<String, Double> scores = new HashMap<>();
@@ -109,7 +115,9 @@ final class SpreadConformanceTest {
             String region = group.path("name").asText();
             for (int i = 0; i < group.path("clusterCount").asInt(); i++) {
                 String name = region.toLowerCase(Locale.ROOT) + "-" + i;
-                clusters.add(SchedulerConformance.withPodCapacity(aCluster(name).inRegion("p", region), 1));
+                clusters.add(
+                        SchedulerConformance.withPodCapacity(
+                                aCluster(name).inRegion("p", region), 1));
                 scores.put(name, group.path("score").asDouble());
             }
         }
@@ -124,7 +132,8 @@ final class SpreadConformanceTest {
         FleetView fleet = aFleet(clusters).build();
         Plan plan = decide(fleet, scores, policy, testCase.path("minClustersTotal").asInt());
         return fleet.members().stream()
-                .filter(member -> SchedulerConformance.shares(plan).containsKey(member.name().value()))
+                .filter(member ->
+                        SchedulerConformance.shares(plan).containsKey(member.name().value()))
                 .map(member -> member.spec().region())
                 .collect(Collectors.toCollection(TreeSet::new))
                 .toString();
@@ -155,16 +164,17 @@ final class SpreadConformanceTest {
         return new TreeSet<>(SchedulerConformance.shares(plan).keySet()).toString();
     }
 
-    /**
- * Returns the group that the scheduler picks when it may use only one of two.
- */
+    /** Returns the group that the scheduler picks when it may use only one of two. */
     private static String preferredGroup(JsonNode testCase) {
         List<MemberClusterFixture> clusters = new ArrayList<>();
-        fixtures(testCase.path("group1"), "first-").forEach(f -> clusters.add(f.inRegion("p", "first")));
-        fixtures(testCase.path("group2"), "second-").forEach(f -> clusters.add(f.inRegion("p", "second")));
+        fixtures(testCase.path("group1"), "first-")
+                .forEach(f -> clusters.add(f.inRegion("p", "first")));
+        fixtures(testCase.path("group2"), "second-")
+                .forEach(f -> clusters.add(f.inRegion("p", "second")));
         Map<String, Double> scores = new HashMap<>(scores(testCase.path("group1"), "first-"));
         scores.putAll(scores(testCase.path("group2"), "second-"));
-        PolicyFixture policy = policy(testCase.path("strategy").asText()).withSpread("region", 0, 1, 0);
+        PolicyFixture policy =
+                policy(testCase.path("strategy").asText()).withSpread("region", 0, 1, 0);
         Plan plan = decide(aFleet(clusters).build(), scores, policy, replicasPerGroup(testCase));
         return SchedulerConformance.shares(plan).keySet().stream()
                 .map(name -> name.replaceAll("-.*", ""))
@@ -173,8 +183,9 @@ final class SpreadConformanceTest {
     }
 
     /**
- * Returns the replicas that the group takes, or in Duplicate mode the number of clusters with a full copy.
- */
+     * Returns the replicas that the group takes, or in Duplicate mode the number of clusters with a
+     * full copy.
+     */
     private static String groupCapacity(JsonNode testCase) {
         Plan plan =
                 decide(
@@ -185,7 +196,9 @@ final class SpreadConformanceTest {
         Map<String, Integer> shares = SchedulerConformance.shares(plan);
         return String.valueOf(
                 isDuplicated(testCase.path("strategy").asText())
-                        ? shares.values().stream().filter(replicas -> replicas == replicasPerGroup(testCase)).count()
+                        ? shares.values().stream()
+                                .filter(replicas -> replicas == replicasPerGroup(testCase))
+                                .count()
                         : shares.values().stream().mapToInt(replicas -> replicas).sum());
     }
 
@@ -197,7 +210,11 @@ final class SpreadConformanceTest {
                         .map(verdict -> verdict.cluster().value())
                         .collect(Collectors.joining(", "))
                 + "; groups: "
-                + Arrays.stream(new FleetIndex(fleet.members()).domains(innermostSpreadField(testCase))).distinct().count();
+                + Arrays.stream(
+                                new FleetIndex(fleet.members())
+                                        .domains(innermostSpreadField(testCase)))
+                        .distinct()
+                        .count();
     }
 
     private static Plan decide(
@@ -231,7 +248,8 @@ final class SpreadConformanceTest {
     }
 
     private static int replicasPerGroup(JsonNode testCase) {
-        return Math.ceilDiv(testCase.path("replicas").asInt(), Math.max(1, testCase.path("minGroups").asInt()));
+        return Math.ceilDiv(
+                testCase.path("replicas").asInt(), Math.max(1, testCase.path("minGroups").asInt()));
     }
 
     private static List<MemberClusterFixture> fixtures(JsonNode clusters, String prefix) {

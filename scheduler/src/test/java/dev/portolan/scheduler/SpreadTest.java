@@ -1,8 +1,8 @@
 package dev.portolan.scheduler;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.FleetFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.Plan;
@@ -22,16 +22,13 @@ import org.junit.jupiter.api.Test;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Tests of spread rules, cluster groups and per-cluster replica limits.
- */
+/** Tests of spread rules, cluster groups and per-cluster replica limits. */
 final class SpreadTest {
     private final Scheduler scheduler = Scheduler.standard();
 
-    /**
- * Returns a cluster with capacity for the given number of one-core pods.
- */
-    private static MemberClusterFixture clusterFitting(int pods, String name, String region, String... zones) {
+    /** Returns a cluster with capacity for the given number of one-core pods. */
+    private static MemberClusterFixture clusterFitting(
+            int pods, String name, String region, String... zones) {
         return aCluster(name).withCores(pods).inRegion("cloud", region, zones);
     }
 
@@ -180,14 +177,19 @@ final class SpreadTest {
                         shares(
                                 fleet,
                                 aDeployment("web").requesting("2", "1Gi"),
-                                aPolicy("p").withClusterGroup("first", "a").withClusterGroup("second", "b", "c")))
+                                aPolicy("p")
+                                        .withClusterGroup("first", "a")
+                                        .withClusterGroup("second", "b", "c")))
                 .isEqualTo(Map.of("b", 1, "c", 1));
     }
 
     @Test
     void respectsPerClusterMinimumsAndMaximums() {
         FleetFixture fleet =
-                aFleet(clusterFitting(20, "a", "a"), clusterFitting(20, "b", "b"), clusterFitting(20, "c", "c"));
+                aFleet(
+                        clusterFitting(20, "a", "a"),
+                        clusterFitting(20, "b", "b"),
+                        clusterFitting(20, "c", "c"));
         assertThat(
                         shares(
                                 fleet,
@@ -198,9 +200,17 @@ final class SpreadTest {
                                         .withReplicaLimits(1, 7)))
                 .as("packed into c, except for the other clusters' minimums")
                 .isEqualTo(Map.of("a", 1, "b", 1, "c", 10));
-        assertThat(shares(fleet, web(12), aPolicy("p").dividing(Division.Even).withReplicaLimits(0, 2, "a")))
+        assertThat(
+                        shares(
+                                fleet,
+                                web(12),
+                                aPolicy("p").dividing(Division.Even).withReplicaLimits(0, 2, "a")))
                 .isEqualTo(Map.of("a", 2, "b", 5, "c", 5));
-        assertThat(shares(fleet, web(2), aPolicy("p").dividing(Division.Even).withReplicaLimits(2, 0)))
+        assertThat(
+                        shares(
+                                fleet,
+                                web(2),
+                                aPolicy("p").dividing(Division.Even).withReplicaLimits(2, 0)))
                 .as("with too few replicas, the best cluster gets its minimum first")
                 .isEqualTo(Map.of("a", 2));
     }
@@ -256,7 +266,10 @@ final class SpreadTest {
     void givesAClusterWithoutWeightItsMinimumAndNoMore() {
         FleetFixture fleet = aFleet(clusterFitting(20, "a", "a"), clusterFitting(20, "b", "b"));
         PolicyFixture policy =
-                aPolicy("p").dividing(Division.Weighted).withWeights(1, "a").withReplicaLimits(2, 0, "b");
+                aPolicy("p")
+                        .dividing(Division.Weighted)
+                        .withWeights(1, "a")
+                        .withReplicaLimits(2, 0, "b");
 
         assertThat(shares(fleet, web(12), policy)).isEqualTo(Map.of("a", 10, "b", 2));
         assertThat(
@@ -273,7 +286,10 @@ final class SpreadTest {
     @Test
     void clusterMinimumsOverrideTheRegionsShare() {
         FleetFixture fleet =
-                aFleet(clusterFitting(20, "a1", "a"), clusterFitting(20, "a2", "a"), clusterFitting(20, "b", "b"));
+                aFleet(
+                        clusterFitting(20, "a1", "a"),
+                        clusterFitting(20, "a2", "a"),
+                        clusterFitting(20, "b", "b"));
         assertThat(
                         shares(
                                 fleet,
@@ -309,7 +325,8 @@ final class SpreadTest {
     @Test
     void avoidDisruptionIgnoresBetterClusters() {
         FleetFixture fleet =
-                aFleet(clusterFitting(9, "far", "a"), clusterFitting(9, "near", "b")).withRtt("near", "far", 200);
+                aFleet(clusterFitting(9, "far", "a"), clusterFitting(9, "near", "b"))
+                        .withRtt("near", "far", 200);
         PolicyFixture policy =
                 aPolicy("p").dividing(Division.Pack).withMaxClusters(1).withClientsAt("near", 1);
 
@@ -334,11 +351,20 @@ final class SpreadTest {
     @Test
     void explainsUnusedClustersWhenReplicasAreUnplaced() {
         FleetFixture fleet =
-                aFleet(clusterFitting(3, "a", "a"), clusterFitting(2, "b", "b"), clusterFitting(2, "c", "c"));
+                aFleet(
+                        clusterFitting(3, "a", "a"),
+                        clusterFitting(2, "b", "b"),
+                        clusterFitting(2, "c", "c"));
 
-        assertThat(reason("b", fleet, web(5), aPolicy("p").dividing(Division.Even).withMaxClusters(1)))
+        assertThat(
+                        reason(
+                                "b",
+                                fleet,
+                                web(5),
+                                aPolicy("p").dividing(Division.Even).withMaxClusters(1)))
                 .startsWith(
-                        "PlacementPolicy shop/p limits the number of clusters or groups, and others have more capacity; 2 fit");
+                        "PlacementPolicy shop/p limits the number of clusters or groups, and others"
+                                + " have more capacity; 2 fit");
         assertThat(reason("b", fleet, web(9), aPolicy("p").dividing(Division.Even).allOrNothing()))
                 .startsWith("all 9 replicas are required (allOrNothing); 2 fit");
         assertThat(
@@ -377,7 +403,8 @@ final class SpreadTest {
     void refusesRulesThatContradictEachOther() {
         assertThatThrownBy(() -> aPolicy("p").withSpread("region", 3, 2, 0))
                 .hasMessage("spread by region: minGroups 3 and maxGroups 2 contradict each other");
-        assertThatThrownBy(() -> aPolicy("p").withSpread("region", 1, 0, 0).withMaxClusters(2).build())
+        assertThatThrownBy(
+                        () -> aPolicy("p").withSpread("region", 1, 0, 0).withMaxClusters(2).build())
                 .hasMessageStartingWith("spread takes the place of replicas.minClusters");
         assertThatThrownBy(() -> aPolicy("p").withReplicaLimits(3, 2))
                 .hasMessage("a cluster's limits min 3 and max 2 make no sense");

@@ -1,7 +1,7 @@
 package dev.portolan.scheduler;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.FleetFixture;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.ClaimLocations;
@@ -56,13 +56,15 @@ class VolumeAffinityTest {
         Plan plan = SchedulerFixture.decide(fleet, db.placedOn("fra", 1).requestWith(even));
         assertThat(SchedulerFixture.shares(plan)).isEqualTo(Map.of("fra", 1));
         assertThat(plan.unplaced()).isOne();
-        assertThat(SchedulerFixture.verdict(plan, "lon").toString()).contains("its volumes are on [fra]");
+        assertThat(SchedulerFixture.verdict(plan, "lon").toString())
+                .contains("its volumes are on [fra]");
     }
 
     @Test
     void startsWhereItsClaimIs() {
         assertThat(SchedulerFixture.shares(withClaimsOn(even, "lon"))).isEqualTo(Map.of("lon", 3));
-        assertThat(SchedulerFixture.shares(withClaimsOn(even.withoutVolumeAffinity(), "lon"))).hasSize(3);
+        assertThat(SchedulerFixture.shares(withClaimsOn(even.withoutVolumeAffinity(), "lon")))
+                .hasSize(3);
     }
 
     @Test
@@ -98,7 +100,12 @@ class VolumeAffinityTest {
 
     @Test
     void aPendingReplicaStays() {
-        assertThat(shares(db.placedOn("fra", 1).withPendingPods("fra", 1, MemberClusterFixture.TRANSITION_TIME), even))
+        assertThat(
+                        shares(
+                                db.placedOn("fra", 1)
+                                        .withPendingPods(
+                                                "fra", 1, MemberClusterFixture.TRANSITION_TIME),
+                                even))
                 .isEqualTo(Map.of("fra", 1));
     }
 
@@ -158,14 +165,16 @@ class VolumeAffinityTest {
         WorkloadFixture archive =
                 aDeployment("archive").sharingClaim("pages").mounting("pages", "fast", "1Pi");
         assertThat(decide(archive, even, ClaimLocations.NONE).clusters()).isEmpty();
-        assertThat(SchedulerFixture.shares(decide(archive, even, PAGES_ON_LON))).containsOnlyKeys("lon");
+        assertThat(SchedulerFixture.shares(decide(archive, even, PAGES_ON_LON)))
+                .containsOnlyKeys("lon");
     }
 
     @Test
     void aPlacedWorkloadFollowsAnAddedClaim() {
         WorkloadFixture web =
                 aDeployment("web").withReplicas(2).sharingClaim("pages").placedOn("fra", 1);
-        assertThat(SchedulerFixture.shares(decide(web, even, PAGES_ON_LON))).isEqualTo(Map.of("lon", 2));
+        assertThat(SchedulerFixture.shares(decide(web, even, PAGES_ON_LON)))
+                .isEqualTo(Map.of("lon", 2));
         assertThat(SchedulerFixture.shares(decide(web.placedOn("lon", 1), even, PAGES_ON_LON)))
                 .isEqualTo(Map.of("lon", 2));
     }
@@ -186,7 +195,8 @@ class VolumeAffinityTest {
     }
 
     private Map<String, Integer> shares(WorkloadFixture workload, PolicyFixture policy) {
-        return SchedulerFixture.shares(SchedulerFixture.decide(fleet, workload.requestWith(policy)));
+        return SchedulerFixture.shares(
+                SchedulerFixture.decide(fleet, workload.requestWith(policy)));
     }
 
     private Plan withClaimsOn(PolicyFixture policy, String... clusters) {

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The gateway of a simulated member cluster: an HTTP server that answers other members' probes at {@code /healthz}.
+ * The gateway of a simulated member cluster: an HTTP server that answers other members' probes at
+ * {@code /healthz}.
  */
 final class GatewayServer implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -19,9 +20,7 @@ final class GatewayServer implements AutoCloseable {
         this.server = server;
     }
 
-    /**
- * Starts a gateway on an ephemeral port. Blocks, so it must not be called on an event loop.
- */
+    /** Starts a gateway on an ephemeral port. Blocks, so it must not be called on an event loop. */
     static GatewayServer start(Vertx vertx, String address) {
         HttpServer server =
                 vertx.createHttpServer()
@@ -44,8 +43,8 @@ final class GatewayServer implements AutoCloseable {
     }
 
     /**
- * @throws CompletionException if the server does not close within the timeout
- */
+     * @throws CompletionException if the server does not close within the timeout
+     */
     @Override
     public void close() {
         server.close()

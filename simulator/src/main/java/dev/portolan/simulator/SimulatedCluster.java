@@ -1,23 +1,23 @@
 package dev.portolan.simulator;
 
-import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.ApiServer;
+import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.control.InMemoryStore;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.volume.WriteGate;
-import dev.portolan.simulator.cluster.ControllerLoop;
 import dev.portolan.simulator.cluster.BootstrapObjects;
-import dev.portolan.simulator.cluster.SimulatedMemberSpec;
-import dev.portolan.simulator.cluster.PodTimings;
+import dev.portolan.simulator.cluster.ControllerLoop;
 import dev.portolan.simulator.cluster.PauseLock;
+import dev.portolan.simulator.cluster.PodTimings;
+import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 import dev.portolan.simulator.cluster.VolumePaths;
 import dev.portolan.simulator.journal.PodJournals;
 import dev.portolan.simulator.network.CloudRegion;
@@ -39,9 +39,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 
 /**
- * One simulated member cluster: a Kubernetes API over an in-memory store, controllers, volumes backed by real directories, and a gateway, all behind the simulated network.
- * 
- * <p>A test can pause it, as with SIGSTOP, or kill and restart it, as in a power loss. Objects and volumes survive both. Thread-safe.
+ * One simulated member cluster: a Kubernetes API over an in-memory store, controllers, volumes
+ * backed by real directories, and a gateway, all behind the simulated network.
+ *
+ * <p>A test can pause it, as with SIGSTOP, or kill and restart it, as in a power loss. Objects and
+ * volumes survive both. Thread-safe.
  */
 public final class SimulatedCluster implements AutoCloseable {
     private static final int API_PORT = 6443;
@@ -102,21 +104,25 @@ public final class SimulatedCluster implements AutoCloseable {
                                                 adminToken,
                                                 UserIdentity.administrator("portolan-admin"))))
                         .withGarbageCollection();
-        BootstrapObjects.of(spec, options.kubernetesVersion(), clock.instant()).forEach(store::write);
+        BootstrapObjects.of(spec, options.kubernetesVersion(), clock.instant())
+                .forEach(store::write);
         controllers = new ControllerLoop(spec, store, paths, prefix, PodTimings.DEFAULT);
         journals = new PodJournals(spec.name(), paths, pauseLock, clock);
         apiServer = ApiServer.start(vertx, options, store, KindRegistry.member(), clock, random);
         gatewayServer = GatewayServer.start(vertx, address);
         apiAddress = expose(API_PORT, new InetSocketAddress(address, apiServer.port()));
         gatewayAddress = expose(GATEWAY_PORT, new InetSocketAddress(address, gatewayServer.port()));
-        driver = new SimulatedClusterDriver(spec.name(), store, controllers, journals, pauseLock, clock);
+        driver =
+                new SimulatedClusterDriver(
+                        spec.name(), store, controllers, journals, pauseLock, clock);
     }
 
     /**
- * Starts a member, and returns once its API is listening.
- * @param directory the root directory of its volumes
- * @param random the source of tokens and UIDs; must be thread-safe
- */
+     * Starts a member, and returns once its API is listening.
+     *
+     * @param directory the root directory of its volumes
+     * @param random the source of tokens and UIDs; must be thread-safe
+     */
     static SimulatedCluster start(
             SimulatedMemberSpec spec,
             SimulatedFleetSpec fleet,
@@ -144,89 +150,75 @@ public final class SimulatedCluster implements AutoCloseable {
     }
 
     /**
- * Returns the address of the member's listeners, which its programs also use as their source address.
- */
+     * Returns the address of the member's listeners, which its programs also use as their source
+     * address.
+     */
     public String address() {
         return address;
     }
 
-    /**
- * Returns the member's address range in CIDR notation.
- */
+    /** Returns the member's address range in CIDR notation. */
     public String addressRange() {
         return address.substring(0, address.lastIndexOf('.')) + ".0/24";
     }
 
-    /**
- * Returns the API server's {@code https://address:port} on the simulated network.
- */
+    /** Returns the API server's {@code https://address:port} on the simulated network. */
     public String apiUrl() {
         return "https://" + address + ":" + apiAddress.getPort();
     }
 
-    /**
- * Returns the probe endpoint, where {@code GET /healthz} responds with 200.
- */
+    /** Returns the probe endpoint, where {@code GET /healthz} responds with 200. */
     public Gateway gateway() {
         return new Gateway(address, gatewayAddress.getPort());
     }
 
-    /**
- * Returns the PEM certificate of the authority that signed the API server's certificate.
- */
+    /** Returns the PEM certificate of the authority that signed the API server's certificate. */
     public String caCertificate() {
         return certificateAuthority.certificatePem();
     }
 
-    /**
- * Returns a bearer token with full permissions on this member.
- */
+    /** Returns a bearer token with full permissions on this member. */
     public String adminToken() {
         return adminToken;
     }
 
-    /**
- * Returns an administrator's kubeconfig for this member.
- */
+    /** Returns an administrator's kubeconfig for this member. */
     public Kubeconfig kubeconfig() {
         return new Kubeconfig(
                 name().value(), apiUrl(), caCertificate(), new Kubeconfig.Token(adminToken));
     }
 
-    /**
- * Returns the backing store, for tests that bypass the API and the network.
- */
+    /** Returns the backing store, for tests that bypass the API and the network. */
     public ResourceStore store() {
         return store;
     }
 
-    /**
- * Returns the directory of a claim's volume, which may not exist yet.
- */
+    /** Returns the directory of a claim's volume, which may not exist yet. */
     public Path claimDirectory(Namespace namespace, String claim) {
         return paths.claim(namespace, claim);
     }
 
     /**
- * Installs the gate for volume writes; by default all writes are permitted. The gate stays installed across a kill, so the program that owns it must close it when it stops.
- */
+     * Installs the gate for volume writes; by default all writes are permitted. The gate stays
+     * installed across a kill, so the program that owns it must close it when it stops.
+     */
     public void setWriteGate(WriteGate gate) {
         journals.setWriteGate(gate);
     }
 
-    /**
- * Returns the number of journal writes that the gate has denied.
- */
+    /** Returns the number of journal writes that the gate has denied. */
     public long deniedWrites() {
         return journals.deniedCount();
     }
 
     /**
- * Publishes a program's listener on the simulated network. Exposing the same port again, as after a restart, keeps the published address.
- * @param port the port to publish; an ephemeral one is used unless the fleet has fixed ports
- * @param backend the listener's real address
- * @return the address that clients connect to
- */
+     * Publishes a program's listener on the simulated network. Exposing the same port again, as
+     * after a restart, keeps the published address.
+     *
+     * @param port the port to publish; an ephemeral one is used unless the fleet has fixed ports
+     * @param backend the listener's real address
+     * @return the address that clients connect to
+     */
     public InetSocketAddress expose(int port, InetSocketAddress backend) {
         synchronized (exposed) {
             var listen = new InetSocketAddress(address, fixedPorts ? port : 0);
@@ -241,9 +233,7 @@ public final class SimulatedCluster implements AutoCloseable {
         }
     }
 
-    /**
- * Runs a program in this member, now and after each restart, until the member is closed.
- */
+    /** Runs a program in this member, now and after each restart, until the member is closed. */
     public synchronized void install(MemberProgram program) {
         programs.add(program);
         if (lifecycle != Lifecycle.KILLED) {
@@ -252,37 +242,32 @@ public final class SimulatedCluster implements AutoCloseable {
     }
 
     /**
-     * Calls {@code tick} every {@value SimulatedClusterDriver#TICK_MILLIS} ms while the member runs; it must
-     * not block.
+     * Calls {@code tick} every {@value SimulatedClusterDriver#TICK_MILLIS} ms while the member
+     * runs; it must not block.
      */
     public void onTick(Runnable tick) {
         driver.onTick(tick);
     }
 
-    /**
- * Returns true if the member is neither paused nor killed.
- */
+    /** Returns true if the member is neither paused nor killed. */
     public boolean isRunning() {
         return pauseLock.isRunning();
     }
 
-    /**
- * Blocks while the member is paused or killed.
- */
+    /** Blocks while the member is paused or killed. */
     public void awaitRunning() throws InterruptedException {
         pauseLock.awaitRunning();
     }
 
-    /**
- * Waits until the member is running, then runs a unit of work that a pause waits for.
- */
+    /** Waits until the member is running, then runs a unit of work that a pause waits for. */
     public void runStep(Runnable step) throws InterruptedException {
         pauseLock.runStep(step);
     }
 
     /**
- * Suspends all work between two steps and freezes the member's connections. Clocks keep running.
- */
+     * Suspends all work between two steps and freezes the member's connections. Clocks keep
+     * running.
+     */
     public synchronized void pause() throws InterruptedException {
         requireState(Lifecycle.RUNNING, "paused");
         lifecycle = Lifecycle.PAUSED;
@@ -290,9 +275,7 @@ public final class SimulatedCluster implements AutoCloseable {
         suspendSteps("pause");
     }
 
-    /**
- * Resumes a paused member.
- */
+    /** Resumes a paused member. */
     public synchronized void resume() {
         requireState(Lifecycle.PAUSED, "resumed");
         lifecycle = Lifecycle.RUNNING;
@@ -301,9 +284,7 @@ public final class SimulatedCluster implements AutoCloseable {
         network.setFrozen(name(), false);
     }
 
-    /**
- * Simulates a power loss: resets connections and stops all programs.
- */
+    /** Simulates a power loss: resets connections and stops all programs. */
     public synchronized void kill() throws InterruptedException {
         if (lifecycle == Lifecycle.KILLED) {
             throw new IllegalStateException(name() + " is already killed");
@@ -316,9 +297,7 @@ public final class SimulatedCluster implements AutoCloseable {
         programs.forEach(MemberProgram::stop);
     }
 
-    /**
- * Restarts a killed member, including its pods and programs.
- */
+    /** Restarts a killed member, including its pods and programs. */
     public synchronized void restart() {
         requireState(Lifecycle.KILLED, "restarted");
         lifecycle = Lifecycle.RUNNING;
@@ -350,7 +329,8 @@ public final class SimulatedCluster implements AutoCloseable {
 
     private void requireState(Lifecycle expected, String action) {
         if (lifecycle != expected) {
-            throw new IllegalStateException(name() + " is " + lifecycle + " and cannot be " + action);
+            throw new IllegalStateException(
+                    name() + " is " + lifecycle + " and cannot be " + action);
         }
     }
 

@@ -25,7 +25,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs the controllers of a simulated member cluster in real time. One virtual thread wakes on store changes, on requeue times, and on a periodic tick.
+ * Runs the controllers of a simulated member cluster in real time. One virtual thread wakes on
+ * store changes, on requeue times, and on a periodic tick.
  */
 final class SimulatedClusterDriver implements AutoCloseable {
     static final long TICK_MILLIS = 100;
@@ -91,8 +92,8 @@ final class SimulatedClusterDriver implements AutoCloseable {
     }
 
     /**
- * Runs the controllers, starts or stops journal writers, and calls the tick listeners if due.
- */
+     * Runs the controllers, starts or stops journal writers, and calls the tick listeners if due.
+     */
     private void step() {
         Instant now = clock.instant();
         Instant next = now.plusMillis(TICK_MILLIS);

@@ -38,13 +38,19 @@ public final class SimulatedFleet implements AutoCloseable {
     }
 
     /**
- * Starts all members in parallel, and returns once their APIs are listening. Must not be called on an event loop.
- * @param directory the root of the volumes, with one subdirectory per member
- * @param vertx shared by all members; the caller closes it
- * @param random the source of tokens and UIDs; must be thread-safe
- */
+     * Starts all members in parallel, and returns once their APIs are listening. Must not be called
+     * on an event loop.
+     *
+     * @param directory the root of the volumes, with one subdirectory per member
+     * @param vertx shared by all members; the caller closes it
+     * @param random the source of tokens and UIDs; must be thread-safe
+     */
     public static SimulatedFleet start(
-            SimulatedFleetSpec spec, Path directory, Vertx vertx, InstantSource clock, RandomGenerator random)
+            SimulatedFleetSpec spec,
+            Path directory,
+            Vertx vertx,
+            InstantSource clock,
+            RandomGenerator random)
             throws InterruptedException {
         var network = new SimulatedNetwork(RoundTripTable.ofCloudRegions(), spec.controlLocation());
         List<Future<SimulatedCluster>> starting = new ArrayList<>();
@@ -55,7 +61,13 @@ public final class SimulatedFleet implements AutoCloseable {
                 starting.add(
                         executor.submit(() ->
                                 SimulatedCluster.start(
-                                        member, spec, memberDirectory, network, vertx, clock, random)));
+                                        member,
+                                        spec,
+                                        memberDirectory,
+                                        network,
+                                        vertx,
+                                        clock,
+                                        random)));
             }
             for (Future<SimulatedCluster> future : starting) {
                 started.add(future.get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
@@ -63,7 +75,8 @@ public final class SimulatedFleet implements AutoCloseable {
         } catch (ExecutionException | TimeoutException e) {
             network.close();
             started.forEach(SimulatedCluster::close);
-            throw new IllegalStateException("cannot start the simulated fleet: " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    "cannot start the simulated fleet: " + e.getMessage(), e);
         }
         return new SimulatedFleet(spec, network, started);
     }
@@ -72,17 +85,16 @@ public final class SimulatedFleet implements AutoCloseable {
         return spec;
     }
 
-    /**
- * Returns the members in the order of the spec.
- */
+    /** Returns the members in the order of the spec. */
     public List<SimulatedCluster> members() {
         return members;
     }
 
     /**
- * Returns the member with this name.
- * @throws IllegalArgumentException if there is none
- */
+     * Returns the member with this name.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
     public SimulatedCluster member(ClusterName name) {
         return members.stream()
                 .filter(member -> member.name().equals(name))
@@ -95,18 +107,17 @@ public final class SimulatedFleet implements AutoCloseable {
                                         + members.stream().map(SimulatedCluster::name).toList()));
     }
 
-    /**
- * Returns the network, for injecting latency and partitions.
- */
+    /** Returns the network, for injecting latency and partitions. */
     public SimulatedNetwork network() {
         return network;
     }
 
     /**
- * Publishes a listener of the control cluster on the simulated network.
- * @param port the port to publish; an ephemeral one is used unless the fleet has fixed ports
- * @return the address that programs in members connect to
- */
+     * Publishes a listener of the control cluster on the simulated network.
+     *
+     * @param port the port to publish; an ephemeral one is used unless the fleet has fixed ports
+     * @return the address that programs in members connect to
+     */
     public InetSocketAddress exposeControl(int port, InetSocketAddress backend) {
         return network.expose(
                 SimulatedNetwork.CONTROL,

@@ -13,34 +13,38 @@ import java.util.Set;
 
 /**
  * The specification of a simulated fleet: its member clusters, their regions and their addresses.
- * @param networkOctet the second octet N of the loopback addresses: member i has 127.N.i.0/24, and the control cluster 127.N.0.0/24
+ *
+ * @param networkOctet the second octet N of the loopback addresses: member i has 127.N.i.0/24, and
+ *     the control cluster 127.N.0.0/24
  * @param fixedPorts whether listeners use the documented ports instead of ephemeral ones
  * @param controlLocation the region of the control cluster
  */
 public record SimulatedFleetSpec(
-        int networkOctet, boolean fixedPorts, CloudRegion controlLocation, List<SimulatedMemberSpec> members) {
-    /**
- * The second octet of the demo's addresses.
- */
+        int networkOctet,
+        boolean fixedPorts,
+        CloudRegion controlLocation,
+        List<SimulatedMemberSpec> members) {
+    /** The second octet of the demo's addresses. */
     public static final int DEFAULT_NETWORK_OCTET = 20;
 
     public SimulatedFleetSpec {
         if (networkOctet < 1 || networkOctet > 254) {
-            throw new IllegalArgumentException("the fleet's network octet must be 1 to 254, not " + networkOctet);
+            throw new IllegalArgumentException(
+                    "the fleet's network octet must be 1 to 254, not " + networkOctet);
         }
         members = List.copyOf(members);
         Set<Object> namesAndIndexes = new HashSet<>();
         for (SimulatedMemberSpec member : members) {
             if (!namesAndIndexes.add(member.name()) || !namesAndIndexes.add(member.index())) {
                 throw new IllegalArgumentException(
-                        member.name() + ": duplicate member name, or duplicate index " + member.index());
+                        member.name()
+                                + ": duplicate member name, or duplicate index "
+                                + member.index());
             }
         }
     }
 
-    /**
- * Returns the demo fleet: five members in three clouds on three continents, on fixed ports.
- */
+    /** Returns the demo fleet: five members in three clouds on three continents, on fixed ports. */
     public static SimulatedFleetSpec demo() {
         return new SimulatedFleetSpec(
                 DEFAULT_NETWORK_OCTET,
@@ -55,36 +59,30 @@ public record SimulatedFleetSpec(
     }
 
     /**
- * Returns a copy with ephemeral ports and another address range, so that fleets can run in parallel.
- */
+     * Returns a copy with ephemeral ports and another address range, so that fleets can run in
+     * parallel.
+     */
     public SimulatedFleetSpec onFreePorts(int otherOctet) {
         return new SimulatedFleetSpec(otherOctet, false, controlLocation, members);
     }
 
-    /**
- * Returns a copy with only the first {@code count} members.
- */
+    /** Returns a copy with only the first {@code count} members. */
     public SimulatedFleetSpec first(int count) {
-        return new SimulatedFleetSpec(networkOctet, fixedPorts, controlLocation, members.subList(0, count));
+        return new SimulatedFleetSpec(
+                networkOctet, fixedPorts, controlLocation, members.subList(0, count));
     }
 
-    /**
- * Returns the first three octets of a member's addresses.
- */
+    /** Returns the first three octets of a member's addresses. */
     String addressPrefix(SimulatedMemberSpec member) {
         return "127." + networkOctet + "." + member.index();
     }
 
-    /**
- * Returns the address of the control cluster's listeners.
- */
+    /** Returns the address of the control cluster's listeners. */
     public String controlAddress() {
         return "127." + networkOctet + ".0.1";
     }
 
-    /**
- * Builds a member with its provider's typical instance types and storage classes.
- */
+    /** Builds a member with its provider's typical instance types and storage classes. */
     private static SimulatedMemberSpec member(
             String name, int index, String location, String zonePrefix, int nodeCount) {
         CloudRegion region = CloudRegion.parse(location);

@@ -20,9 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Drives a simulated member cluster with the real kubectl.
- */
+/** Drives a simulated member cluster with the real kubectl. */
 class KubectlMemberIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String SHOP_MANIFEST =
@@ -134,7 +132,8 @@ class KubectlMemberIT {
                 .isEqualTo("true true true 8080");
         assertThat(kubectl("get", "nodes")).contains("Ready").contains("aws-frankfurt-node-3");
 
-        Path journal = member.claimDirectory(new Namespace("shop"), "data-db-0").resolve("journal.log");
+        Path journal =
+                member.claimDirectory(new Namespace("shop"), "data-db-0").resolve("journal.log");
         await().atMost(TIMEOUT).until(() -> Files.exists(journal) && Files.size(journal) > 500);
 
         kubectl("scale", "deployment/frontend", "--replicas=1", "-n", "shop");

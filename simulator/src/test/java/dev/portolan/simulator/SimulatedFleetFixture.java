@@ -8,9 +8,7 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * A running fleet for one test, on ephemeral ports in its own loopback address range.
- */
+/** A running fleet for one test, on ephemeral ports in its own loopback address range. */
 final class SimulatedFleetFixture implements AutoCloseable {
     private static final AtomicInteger NEXT_NETWORK_OCTET = new AtomicInteger(60);
 
@@ -20,7 +18,9 @@ final class SimulatedFleetFixture implements AutoCloseable {
     SimulatedFleetFixture(int memberCount, Path directory) throws InterruptedException {
         fleet =
                 SimulatedFleet.start(
-                        SimulatedFleetSpec.demo().first(memberCount).onFreePorts(NEXT_NETWORK_OCTET.getAndIncrement()),
+                        SimulatedFleetSpec.demo()
+                                .first(memberCount)
+                                .onFreePorts(NEXT_NETWORK_OCTET.getAndIncrement()),
                         directory,
                         vertx,
                         InstantSource.system(),

@@ -122,9 +122,7 @@ class SimulatedFleetIT {
         }
     }
 
-    /**
- * A program that sends each client the number of times it has been started.
- */
+    /** A program that sends each client the number of times it has been started. */
     private static final class StartCountServer implements MemberProgram {
         private int starts;
         private ServerSocket listener;
@@ -205,9 +203,7 @@ class SimulatedFleetIT {
         return "GET /healthz HTTP/1.1\r\nHost: gateway\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     }
 
-    /**
- * Stores a StatefulSet whose pod writes a journal, bypassing the API server.
- */
+    /** Stores a StatefulSet whose pod writes a journal, bypassing the API server. */
     private static void deployJournalingPod(ResourceStore store) {
         store.write(
                 Write.create(

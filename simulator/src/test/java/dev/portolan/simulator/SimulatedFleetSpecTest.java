@@ -38,7 +38,9 @@ class SimulatedFleetSpecTest {
     @Test
     void rejectsDuplicateMember() {
         SimulatedMemberSpec member = demo.members().getFirst();
-        assertThatThrownBy(() -> new SimulatedFleetSpec(20, true, demo.controlLocation(), List.of(member, member)))
+        assertThatThrownBy(() ->
+                        new SimulatedFleetSpec(
+                                20, true, demo.controlLocation(), List.of(member, member)))
                 .hasMessageContaining("aws-frankfurt");
     }
 

@@ -1,11 +1,11 @@
 package dev.portolan.api.access;
 
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.StatusCause;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.model.access.AccessRequest;
-import dev.portolan.model.access.RbacBinding;
 import dev.portolan.model.access.PlacePermission;
+import dev.portolan.model.access.RbacBinding;
 import dev.portolan.model.access.RbacRole;
 import dev.portolan.model.access.RbacRule;
 import dev.portolan.model.access.RuleResolver;
@@ -19,12 +19,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Kubernetes' RBAC privilege escalation prevention. To write a role, the caller needs every permission in it, or the verb {@code escalate}. To write a binding, the caller needs every permission in the bound role, or the verb {@code bind}.
+ * Kubernetes' RBAC privilege escalation prevention. To write a role, the caller needs every
+ * permission in it, or the verb {@code escalate}. To write a binding, the caller needs every
+ * permission in the bound role, or the verb {@code bind}.
  */
 final class EscalationCheck {
     /**
- * Bounds the check. A rule is a cross product, so a few kilobytes can describe billions of permissions.
- */
+     * Bounds the check. A rule is a cross product, so a few kilobytes can describe billions of
+     * permissions.
+     */
     private static final long MAX_COMPARISONS = 10_000_000;
 
     private final RbacAuthorizer rbacAuthorizer;
@@ -45,8 +48,9 @@ final class EscalationCheck {
     }
 
     /**
- * Returns the {@code bind} or {@code escalate} permission that allows the write regardless of the role's rules.
- */
+     * Returns the {@code bind} or {@code escalate} permission that allows the write regardless of
+     * the role's rules.
+     */
     static AccessRequest.Resource bypassPermission(ObjectWrite write) {
         ResourceKey role = roleKey(write);
         return AccessRequest.Resource.of(
@@ -62,9 +66,11 @@ final class EscalationCheck {
     }
 
     /**
- * Checks that a role or binding grants nothing that the caller lacks.
- * @throws ApiException 403 naming a missing permission; 404 if the bound role does not exist; 422 if the write changes {@code roleRef} or is malformed
- */
+     * Checks that a role or binding grants nothing that the caller lacks.
+     *
+     * @throws ApiException 403 naming a missing permission; 404 if the bound role does not exist;
+     *     422 if the write changes {@code roleRef} or is malformed
+     */
     void check(ObjectWrite write) {
         if (write.oldObject().isPresent() && write.changes("roleRef")) {
             throw invalid(
@@ -90,7 +96,8 @@ final class EscalationCheck {
             }
             requireCallerHolds(
                     write,
-                    writtenRole.map(RbacRole::rules)
+                    writtenRole
+                            .map(RbacRole::rules)
                             .or(() -> rbacAuthorizer.ruleResolver().rulesOf(roleKey(write)))
                             .orElseThrow(() -> ApiErrors.notFound(roleKey(write))));
         } catch (DocumentException e) {
@@ -99,9 +106,12 @@ final class EscalationCheck {
     }
 
     /**
- * Requires {@code bind} or {@code escalate} to grant the verb {@code place}, or to add a finalizer to such a grant. Otherwise a namespace administrator could keep using a cluster after access to it was revoked.
- * @throws ApiException 403 if the permission is missing; 422 if the role is malformed
- */
+     * Requires {@code bind} or {@code escalate} to grant the verb {@code place}, or to add a
+     * finalizer to such a grant. Otherwise a namespace administrator could keep using a cluster
+     * after access to it was revoked.
+     *
+     * @throws ApiException 403 if the permission is missing; 422 if the role is malformed
+     */
     void checkPlaceGrant(ObjectWrite write) {
         if (!write.type().group().equals(RuleResolver.RBAC_GROUP)
                 || !(appliesTo(write) || write.addsFinalizer())) {
@@ -152,12 +162,14 @@ final class EscalationCheck {
         if (comparisons > MAX_COMPARISONS) {
             throw ApiErrors.forbidden(
                     write.key(),
-                    "the role is too large to compare with your own permissions; split it, or ask an administrator");
+                    "the role is too large to compare with your own permissions; split it, or ask"
+                            + " an administrator");
         }
         Optional<AccessRequest> missing =
                 requested.stream()
                         .flatMap(rule -> rule.allowedRequests(namespace))
-                        .filter(accessRequest -> held.stream().noneMatch(rule -> rule.allows(accessRequest)))
+                        .filter(accessRequest ->
+                                held.stream().noneMatch(rule -> rule.allows(accessRequest)))
                         .findFirst();
         if (missing.isPresent()) {
             throw ApiErrors.forbidden(

@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Kubernetes user impersonation ({@code kubectl --as}). The caller needs the verb {@code impersonate} on the user or service account, and on each group.
+ * Kubernetes user impersonation ({@code kubectl --as}). The caller needs the verb {@code
+ * impersonate} on the user or service account, and on each group.
  */
 public final class Impersonation {
     private static final String SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
@@ -19,10 +20,12 @@ public final class Impersonation {
     private Impersonation() {}
 
     /**
- * Checks that the caller may impersonate an identity.
- * @throws dev.portolan.api.kube.protocol.ApiException 403 if a permission is missing
- */
-    public static void authorize(RbacAuthorizer rbacAuthorizer, UserIdentity caller, UserIdentity impersonated) {
+     * Checks that the caller may impersonate an identity.
+     *
+     * @throws dev.portolan.api.kube.protocol.ApiException 403 if a permission is missing
+     */
+    public static void authorize(
+            RbacAuthorizer rbacAuthorizer, UserIdentity caller, UserIdentity impersonated) {
         rbacAuthorizer.require(caller, userPermission(impersonated.user()));
         for (String group : impersonated.groups()) {
             rbacAuthorizer.require(caller, impersonatePermission("groups", Namespace.NONE, group));
@@ -30,9 +33,11 @@ public final class Impersonation {
     }
 
     /**
- * Returns the identity that HTTP headers or gRPC metadata request, without authorizing it.
- * @throws dev.portolan.api.kube.protocol.ApiException 400 if impersonation headers are present but name no user
- */
+     * Returns the identity that HTTP headers or gRPC metadata request, without authorizing it.
+     *
+     * @throws dev.portolan.api.kube.protocol.ApiException 400 if impersonation headers are present
+     *     but name no user
+     */
     public static Optional<UserIdentity> fromHeaders(MultiMap headers) {
         String user = headers.get("impersonate-user");
         if (user != null && !user.isBlank()) {
@@ -48,15 +53,18 @@ public final class Impersonation {
 
     private static AccessRequest userPermission(String name) {
         if (name.startsWith(SERVICE_ACCOUNT_PREFIX)) {
-            String[] namespaceAndName = name.substring(SERVICE_ACCOUNT_PREFIX.length()).split(":", 2);
+            String[] namespaceAndName =
+                    name.substring(SERVICE_ACCOUNT_PREFIX.length()).split(":", 2);
             if (namespaceAndName.length == 2) {
-                return impersonatePermission("serviceaccounts", new Namespace(namespaceAndName[0]), namespaceAndName[1]);
+                return impersonatePermission(
+                        "serviceaccounts", new Namespace(namespaceAndName[0]), namespaceAndName[1]);
             }
         }
         return impersonatePermission("users", Namespace.NONE, name);
     }
 
-    private static AccessRequest impersonatePermission(String resource, Namespace namespace, String name) {
+    private static AccessRequest impersonatePermission(
+            String resource, Namespace namespace, String name) {
         return new AccessRequest.Resource("impersonate", "", resource, namespace, name);
     }
 }

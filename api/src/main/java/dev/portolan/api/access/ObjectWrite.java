@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 
 /**
  * A validated create or update, as input to {@link WriteAuthorizer}.
+ *
  * @param object the object to be stored
  * @param oldObject the currently stored object; empty for a create
  */
@@ -24,7 +25,8 @@ public record ObjectWrite(
 
     /** Returns true for an update that adds a finalizer, which keeps a deleted object in effect. */
     boolean addsFinalizer() {
-        return oldObject.filter(before -> !finalizers(before).containsAll(finalizers(object)))
+        return oldObject
+                .filter(before -> !finalizers(before).containsAll(finalizers(object)))
                 .isPresent();
     }
 
@@ -36,7 +38,8 @@ public record ObjectWrite(
 
     /** Returns true if the write sets, changes or removes a field. */
     boolean changes(String... path) {
-        return oldObject.map(before -> !before.at(path).equals(object.at(path)))
+        return oldObject
+                .map(before -> !before.at(path).equals(object.at(path)))
                 .orElseGet(() -> object.has(path));
     }
 }

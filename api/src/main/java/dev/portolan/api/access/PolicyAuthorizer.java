@@ -30,7 +30,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Checks that a placement policy stays within its author's RBAC permissions, and records that author in the policy's status. Selectors are checked by kind, so the result also holds for objects that are created or labelled later.
+ * Checks that a placement policy stays within its author's RBAC permissions, and records that
+ * author in the policy's status. Selectors are checked by kind, so the result also holds for
+ * objects that are created or labelled later.
  */
 final class PolicyAuthorizer {
     private static final String WILDCARD = "*";
@@ -52,8 +54,9 @@ final class PolicyAuthorizer {
     }
 
     /**
- * Authorizes a policy write, and returns the policy with the verified author in place of any that the client sent.
- */
+     * Authorizes a policy write, and returns the policy with the verified author in place of any
+     * that the client sent.
+     */
     Document authorize(ObjectWrite write, Consumer<String> warnings) {
         Optional<PolicyAuthor> previousAuthor = write.oldObject().flatMap(PolicyAuthor::of);
         boolean takesOver = write.object().has(TAKE_OVER_PATH) && write.changes(TAKE_OVER_PATH);
@@ -70,7 +73,9 @@ final class PolicyAuthorizer {
         if (!takesOver && previousAuthor.isPresent() && keepsAuthor(write, previousAuthor.get())) {
             warnings.accept(
                     "the policy still uses only the clusters allowed to \"%s\"; to use yours, set the annotation %s to a new value"
-                            .formatted(previousAuthor.get().user(), PolicyAuthor.TAKE_OVER_ANNOTATION));
+                            .formatted(
+                                    previousAuthor.get().user(),
+                                    PolicyAuthor.TAKE_OVER_ANNOTATION));
             return withAuthor(write.object(), previousAuthor);
         }
         if (allowedClusters(caller, write).allowsNoCluster()) {
@@ -78,7 +83,8 @@ final class PolicyAuthorizer {
                     "the policy can use no cluster until an administrator grants you the verb"
                             + " \"place\" on memberclusters");
         }
-        previousAuthor.filter(author -> !author.user().equals(caller.user()))
+        previousAuthor
+                .filter(author -> !author.user().equals(caller.user()))
                 .ifPresent(author ->
                         warnings.accept(
                                 "the policy now uses the clusters allowed to \"%s\", instead of those allowed to \"%s\""
@@ -88,8 +94,10 @@ final class PolicyAuthorizer {
     }
 
     /**
- * Returns true if the caller may use strictly more clusters than the recorded author. The author then stays, so that an edit does not give the author's workloads the editor's clusters.
- */
+     * Returns true if the caller may use strictly more clusters than the recorded author. The
+     * author then stays, so that an edit does not give the author's workloads the editor's
+     * clusters.
+     */
     private boolean keepsAuthor(ObjectWrite write, PolicyAuthor author) {
         if (write.key().namespace().isNone() || author.user().equals(write.caller().user())) {
             return false;
@@ -126,8 +134,10 @@ final class PolicyAuthorizer {
     }
 
     /**
- * Requires {@code bind} or {@code escalate} to write a role or binding that a policy already propagates. Holding its permissions here is not enough, because that proves nothing about the caller's permissions in a member cluster.
- */
+     * Requires {@code bind} or {@code escalate} to write a role or binding that a policy already
+     * propagates. Holding its permissions here is not enough, because that proves nothing about the
+     * caller's permissions in a member cluster.
+     */
     void checkSelectedRbac(ObjectWrite write) {
         AccessRequest.Resource bypassPermission = EscalationCheck.bypassPermission(write);
         if (rbacAuthorizer.allows(write.caller(), bypassPermission)) {
@@ -137,7 +147,8 @@ final class PolicyAuthorizer {
                 new ArrayList<>(
                         objectLister.list(ResourceType.CLUSTER_PLACEMENT_POLICIES, Namespace.NONE));
         if (!write.key().namespace().isNone()) {
-            policies.addAll(objectLister.list(ResourceType.PLACEMENT_POLICIES, write.key().namespace()));
+            policies.addAll(
+                    objectLister.list(ResourceType.PLACEMENT_POLICIES, write.key().namespace()));
         }
         for (Document policy : policies) {
             if (selectors(policy).anyMatch(selector -> selector.matches(write.object()))) {
@@ -151,15 +162,18 @@ final class PolicyAuthorizer {
     }
 
     /**
- * Requires permission to propagate each selected kind. This also applies to replacing or deleting a policy, which deletes the propagated objects, such as a ResourceQuota that limits the caller.
- */
+     * Requires permission to propagate each selected kind. This also applies to replacing or
+     * deleting a policy, which deletes the propagated objects, such as a ResourceQuota that limits
+     * the caller.
+     */
     void checkSelectors(UserIdentity caller, ResourceKey key, Document policy) {
         if (caller.inAdministratorsGroup()) {
             return;
         }
         Set<AccessRequest> checked = new HashSet<>();
         for (ResourceSelector selector : selectors(policy).toList()) {
-            for (AccessRequest.Resource permission : permissionsToPropagate(selector, key.namespace())) {
+            for (AccessRequest.Resource permission :
+                    permissionsToPropagate(selector, key.namespace())) {
                 if (checked.add(permission)) {
                     rbacAuthorizer.require(
                             caller,
@@ -182,7 +196,8 @@ final class PolicyAuthorizer {
                         .byKind(selector.apiVersion(), selector.kind())
                         .map(ServedKind::type)
                         .orElseGet(() ->
-                                new ResourceType(ResourceType.groupOf(selector.apiVersion()), WILDCARD));
+                                new ResourceType(
+                                        ResourceType.groupOf(selector.apiVersion()), WILDCARD));
         AccessRequest.Resource create = AccessRequest.Resource.of("create", type, namespace);
         if (EscalationCheck.isBinding(type)) {
             return List.of(
@@ -196,8 +211,9 @@ final class PolicyAuthorizer {
     }
 
     /**
- * Requires permission to list Placements in every other namespace that an affinity term names, because scheduling verdicts reveal the matching workloads and their clusters.
- */
+     * Requires permission to list Placements in every other namespace that an affinity term names,
+     * because scheduling verdicts reveal the matching workloads and their clusters.
+     */
     private void checkAffinity(ObjectWrite write) {
         if (write.caller().inAdministratorsGroup()) {
             return;
@@ -210,7 +226,8 @@ final class PolicyAuthorizer {
                         .distinct()
                         .toList();
         for (Namespace other : otherNamespaces) {
-            Namespace scope = other.equals(WorkloadAffinityTerm.ALL_NAMESPACES) ? Namespace.NONE : other;
+            Namespace scope =
+                    other.equals(WorkloadAffinityTerm.ALL_NAMESPACES) ? Namespace.NONE : other;
             rbacAuthorizer.require(
                     write.caller(),
                     AccessRequest.Resource.of("list", ResourceType.PLACEMENTS, scope),
@@ -231,7 +248,8 @@ final class PolicyAuthorizer {
         return policy.edit(root -> {
             ObjectNode status = root.withObject("/status");
             status.remove(PolicyAuthor.FIELD);
-            author.ifPresent(policyAuthor -> status.set(PolicyAuthor.FIELD, Json.tree(policyAuthor)));
+            author.ifPresent(
+                    policyAuthor -> status.set(PolicyAuthor.FIELD, Json.tree(policyAuthor)));
         });
     }
 }

@@ -1,8 +1,8 @@
 package dev.portolan.api.access;
 
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.access.RuleResolver;
@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The RBAC authorizer. Decides requests by the roles and bindings in this node's local copy of the store, including those that a policy also propagates to member clusters. Thread-safe.
+ * The RBAC authorizer. Decides requests by the roles and bindings in this node's local copy of the
+ * store, including those that a policy also propagates to member clusters. Thread-safe.
  */
 public final class RbacAuthorizer {
     private static final Logger LOG = LoggerFactory.getLogger(RbacAuthorizer.class);
@@ -46,9 +47,10 @@ public final class RbacAuthorizer {
     }
 
     /**
- * Checks that the caller has a permission.
- * @throws ApiException 403 with the same message as kube-apiserver
- */
+     * Checks that the caller has a permission.
+     *
+     * @throws ApiException 403 with the same message as kube-apiserver
+     */
     public void require(UserIdentity caller, AccessRequest accessRequest) {
         if (!allows(caller, accessRequest)) {
             throw forbidden(caller, accessRequest);
@@ -56,11 +58,16 @@ public final class RbacAuthorizer {
     }
 
     /**
- * Checks a permission that a write needs in addition to its own verb.
- * @param reason the reason that the write needs the permission, for the error message
- * @throws ApiException 403 if the permission is missing
- */
-    void require(UserIdentity caller, AccessRequest.Resource attempt, ResourceKey objectKey, String reason) {
+     * Checks a permission that a write needs in addition to its own verb.
+     *
+     * @param reason the reason that the write needs the permission, for the error message
+     * @throws ApiException 403 if the permission is missing
+     */
+    void require(
+            UserIdentity caller,
+            AccessRequest.Resource attempt,
+            ResourceKey objectKey,
+            String reason) {
         if (!allows(caller, attempt)) {
             throw ApiErrors.forbidden(
                     objectKey, reason + ", but User \"" + caller.user() + "\" cannot " + attempt);
@@ -71,9 +78,7 @@ public final class RbacAuthorizer {
         return findGrant(caller, accessRequest).isPresent();
     }
 
-    /**
- * Returns the first grant that allows the request.
- */
+    /** Returns the first grant that allows the request. */
     public Optional<Grant> findGrant(UserIdentity caller, AccessRequest accessRequest) {
         return grants(caller, accessRequest.namespace())
                 .filter(grant -> grant.rule().allows(accessRequest))
@@ -100,7 +105,8 @@ public final class RbacAuthorizer {
         String denial = "User \"" + caller.user() + "\" cannot " + accessRequest;
         return new ApiException(
                 switch (accessRequest) {
-                    case AccessRequest.NonResource path -> new FailureStatus(403, "Forbidden", "forbidden: " + denial);
+                    case AccessRequest.NonResource path ->
+                            new FailureStatus(403, "Forbidden", "forbidden: " + denial);
                     case AccessRequest.Resource object -> {
                         String plural = object.resource().split("/", 2)[0];
                         ResourceType type = new ResourceType(object.group(), plural);
@@ -113,7 +119,9 @@ public final class RbacAuthorizer {
                                                         : " \"" + object.name() + "\"")
                                                 + " is forbidden: "
                                                 + denial)
-                                .withSubject(new FailureStatus.Subject(object.group(), plural, object.name()));
+                                .withSubject(
+                                        new FailureStatus.Subject(
+                                                object.group(), plural, object.name()));
                     }
                 });
     }

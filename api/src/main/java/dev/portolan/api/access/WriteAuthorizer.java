@@ -23,12 +23,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Authorizes the content of a write, after {@link RbacAuthorizer} has allowed its verb. Portolan acts on stored objects with its own credentials, so the caller needs permission for everything that an object makes Portolan do. Thread-safe.
+ * Authorizes the content of a write, after {@link RbacAuthorizer} has allowed its verb. Portolan
+ * acts on stored objects with its own credentials, so the caller needs permission for everything
+ * that an object makes Portolan do. Thread-safe.
  */
 public final class WriteAuthorizer {
     /**
- * Types that Portolan's controllers trust as their own state. Namespace roles never grant write access to them.
- */
+     * Types that Portolan's controllers trust as their own state. Namespace roles never grant write
+     * access to them.
+     */
     private static final Set<ResourceType> SYSTEM_OWNED_TYPES =
             Set.of(
                     ResourceType.PLACEMENTS,
@@ -36,8 +39,9 @@ public final class WriteAuthorizer {
                     ResourceType.SERVICE_IMPORTS);
 
     /**
- * Types exempt from the system namespace check: controllers write them to kube-system, and they never reach a member cluster.
- */
+     * Types exempt from the system namespace check: controllers write them to kube-system, and they
+     * never reach a member cluster.
+     */
     private static final Set<ResourceType> UNPROPAGATED_TYPES =
             Set.of(ResourceType.LEASES, ResourceType.EVENTS);
 
@@ -53,7 +57,8 @@ public final class WriteAuthorizer {
     private final EscalationCheck escalation;
     private final PolicyAuthorizer policyAuthorizer;
 
-    public WriteAuthorizer(RbacAuthorizer rbacAuthorizer, AdmissionCheck.ObjectLister objectLister) {
+    public WriteAuthorizer(
+            RbacAuthorizer rbacAuthorizer, AdmissionCheck.ObjectLister objectLister) {
         this.rbacAuthorizer = rbacAuthorizer;
         this.objectLister = objectLister;
         this.escalation = new EscalationCheck(rbacAuthorizer);
@@ -61,11 +66,12 @@ public final class WriteAuthorizer {
     }
 
     /**
- * Checks a create or an update.
- * @param warnings receives warnings for the client
- * @return the object to store; a placement policy has its author recorded
- * @throws ApiException 403 naming the missing permission; for a role or binding also 404 or 422
- */
+     * Checks a create or an update.
+     *
+     * @param warnings receives warnings for the client
+     * @return the object to store; a placement policy has its author recorded
+     * @throws ApiException 403 naming the missing permission; for a role or binding also 404 or 422
+     */
     public Document authorize(ObjectWrite write, Consumer<String> warnings) {
         if (!write.caller().inAdministratorsGroup()) {
             checkSystemTypeAndNamespace(write.caller(), write.key());
@@ -86,9 +92,10 @@ public final class WriteAuthorizer {
     }
 
     /**
- * Checks a delete.
- * @throws ApiException 403 naming the missing permission
- */
+     * Checks a delete.
+     *
+     * @throws ApiException 403 naming the missing permission
+     */
     public void authorizeDelete(UserIdentity caller, StoredObject object) {
         checkDelete(caller, object.key(), object.content());
     }
@@ -132,8 +139,10 @@ public final class WriteAuthorizer {
     }
 
     /**
- * Requires the verb {@code place} on the clusters of any existing volumes that the write attaches a workload to, because a workload follows its volumes even to a revoked cluster. Volume Leases count too: they outlive their application and name its primary cluster.
- */
+     * Requires the verb {@code place} on the clusters of any existing volumes that the write
+     * attaches a workload to, because a workload follows its volumes even to a revoked cluster.
+     * Volume Leases count too: they outlive their application and name its primary cluster.
+     */
     private void checkVolumeClusters(ObjectWrite write) {
         if (!write.type().equals(ResourceType.PROTECTED_APPLICATIONS) || !write.changes("spec")) {
             return;
@@ -143,7 +152,10 @@ public final class WriteAuthorizer {
         Set<String> clusters = new TreeSet<>();
         if (write.changes("spec", "workload")) {
             application.status().primary().ifPresent(primary -> clusters.add(primary.value()));
-            application.status().replicas().forEach(replica -> clusters.add(replica.member().value()));
+            application
+                    .status()
+                    .replicas()
+                    .forEach(replica -> clusters.add(replica.member().value()));
         } else {
             write.oldObject()
                     .ifPresent(old -> leases.removeAll(leaseNames(ProtectedApplication.read(old))));
@@ -184,8 +196,9 @@ public final class WriteAuthorizer {
     }
 
     /**
- * Requires the verb {@code use} on the PriorityClass. Portolan preempts before a member's ResourceQuota could reject the class.
- */
+     * Requires the verb {@code use} on the PriorityClass. Portolan preempts before a member's
+     * ResourceQuota could reject the class.
+     */
     private void checkPriorityClass(ObjectWrite write) {
         for (String[] field : PRIORITY_CLASS_FIELDS) {
             String name = write.object().text(field);
@@ -216,7 +229,8 @@ public final class WriteAuthorizer {
     private void require(ObjectWrite write, String verb, ResourceKey object, String reason) {
         rbacAuthorizer.require(
                 write.caller(),
-                AccessRequest.Resource.of(verb, object.type(), object.namespace()).withName(object.name()),
+                AccessRequest.Resource.of(verb, object.type(), object.namespace())
+                        .withName(object.name()),
                 write.key(),
                 reason);
     }

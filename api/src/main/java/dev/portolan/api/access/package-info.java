@@ -1,5 +1,7 @@
 /**
- * Authorization for the Kubernetes API and gRPC: RBAC, impersonation, and checks that prevent privilege escalation through the content of a write.
+ * Authorization for the Kubernetes API and gRPC: RBAC, impersonation, and checks that prevent
+ * privilege escalation through the content of a write.
+ *
  * @see <a href="https://kubernetes.io/docs/reference/access-authn-authz/rbac/">RBAC</a>
  */
 @NullMarked

@@ -5,15 +5,11 @@ import dev.portolan.api.schema.ServedKind;
 
 import java.util.List;
 
-/**
- * The admission checks that the control cluster runs on every create and update.
- */
+/** The admission checks that the control cluster runs on every create and update. */
 public final class BuiltInAdmissionChecks {
     private BuiltInAdmissionChecks() {}
 
-    /**
- * Returns the checks in execution order, for a server that serves {@code kinds}.
- */
+    /** Returns the checks in execution order, for a server that serves {@code kinds}. */
     public static List<AdmissionCheck> inOrder(KindRegistry kinds) {
         return List.of(
                 new ModelDecodingCheck(),

@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * An admission check that decodes an object of a Portolan kind into its model record, and denies the write if that fails. The records enforce rules that the schema does not, and controllers cannot process an object that does not decode.
+ * An admission check that decodes an object of a Portolan kind into its model record, and denies
+ * the write if that fails. The records enforce rules that the schema does not, and controllers
+ * cannot process an object that does not decode.
  */
 final class ModelDecodingCheck implements AdmissionCheck {
     private static final Map<ResourceType, Consumer<Document>> DECODERS =
@@ -58,13 +60,15 @@ final class ModelDecodingCheck implements AdmissionCheck {
                     StatusCause.invalid(e.field().isEmpty() ? "spec" : e.field(), e.problem()));
         } catch (IllegalArgumentException e) {
             // Invalid spec and status fields throw DocumentException, so this is about the name.
-            return Review.denied(StatusCause.invalid("metadata.name", String.valueOf(e.getMessage())));
+            return Review.denied(
+                    StatusCause.invalid("metadata.name", String.valueOf(e.getMessage())));
         }
     }
 
     /**
- * Returns true for a metadata-only update of an object that is being deleted. Finalizers must be removable even from an object that was stored before a limit was introduced.
- */
+     * Returns true for a metadata-only update of an object that is being deleted. Finalizers must
+     * be removable even from an object that was stored before a limit was introduced.
+     */
     private static boolean isBeingFinalized(Input input) {
         return input.oldObject()
                 .filter(old ->

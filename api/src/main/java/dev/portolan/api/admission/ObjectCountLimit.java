@@ -6,7 +6,8 @@ import dev.portolan.model.resource.ResourceType;
 import java.util.Map;
 
 /**
- * An admission check that caps the number of objects per namespace, for kinds that the leader processes on every reconciliation pass.
+ * An admission check that caps the number of objects per namespace, for kinds that the leader
+ * processes on every reconciliation pass.
  */
 final class ObjectCountLimit implements AdmissionCheck {
     private static final Map<ResourceType, Integer> MAX_PER_NAMESPACE =

@@ -21,14 +21,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An admission check that warns if a placement policy selects no object or names a cluster that has not joined. Never denies a write.
+ * An admission check that warns if a placement policy selects no object or names a cluster that has
+ * not joined. Never denies a write.
  */
 final class PolicyTargetWarnings implements AdmissionCheck {
     private final BiFunction<String, String, Optional<ResourceType>> typeResolver;
 
     /**
- * @param typeResolver maps an apiVersion and a kind to the resource type, if it is served
- */
+     * @param typeResolver maps an apiVersion and a kind to the resource type, if it is served
+     */
     PolicyTargetWarnings(BiFunction<String, String, Optional<ResourceType>> typeResolver) {
         this.typeResolver = typeResolver;
     }
@@ -68,7 +69,8 @@ final class PolicyTargetWarnings implements AdmissionCheck {
 
     private boolean matchesAnyObject(
             PlacementPolicy policy, ResourceSelector selector, Input input) {
-        return typeResolver.apply(selector.apiVersion(), selector.kind())
+        return typeResolver
+                .apply(selector.apiVersion(), selector.kind())
                 .map(type ->
                         input.objectLister().list(type, policy.namespace()).stream()
                                 .anyMatch(selector::matches))

@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An admission check that denies a pod template change if the workload's placed replicas would then exceed a PlacementQuota. The scheduler can hold back new replicas, but it does not remove running ones to enforce a quota, so this case must be caught at admission.
+ * An admission check that denies a pod template change if the workload's placed replicas would then
+ * exceed a PlacementQuota. The scheduler can hold back new replicas, but it does not remove running
+ * ones to enforce a quota, so this case must be caught at admission.
  */
 final class QuotaGrowthCheck implements AdmissionCheck {
     private static final String CONTAINERS_FIELD = "spec.template.spec.containers";
@@ -27,7 +29,8 @@ final class QuotaGrowthCheck implements AdmissionCheck {
     @Override
     public Review review(Input input) {
         JsonNode podSpec = input.object().at("spec", "template", "spec");
-        JsonNode oldPodSpec = input.oldObject().map(old -> old.at("spec", "template", "spec")).orElse(podSpec);
+        JsonNode oldPodSpec =
+                input.oldObject().map(old -> old.at("spec", "template", "spec")).orElse(podSpec);
         if (podSpec.equals(oldPodSpec) || !podSpec.has("containers")) {
             return Review.ALLOWED;
         }
@@ -60,7 +63,8 @@ final class QuotaGrowthCheck implements AdmissionCheck {
         }
     }
 
-    private static List<StatusCause> quotaViolations(Input input, List<Document> quotas, ResourceVector newRequest) {
+    private static List<StatusCause> quotaViolations(
+            Input input, List<Document> quotas, ResourceVector newRequest) {
         ReservationTotals namespaceUsage = new ReservationTotals();
         ReservationTotals currentUsage = new ReservationTotals();
         ReservationTotals updatedUsage = new ReservationTotals();
@@ -80,13 +84,19 @@ final class QuotaGrowthCheck implements AdmissionCheck {
         List<StatusCause> causes = new ArrayList<>();
         for (Document quota : quotas) {
             for (QuotaLimit limit :
-                    PlacementQuota.read(quota).limits(members, namespaceUsage.reserved(), currentUsage.reserved())) {
-                ResourceVector requested = limit.cluster().map(updatedUsage::onCluster).orElseGet(updatedUsage::total);
-                if (requested.amount(limit.hard().resource()) > limit.usedByPlacement() && !limit.admits(requested)) {
+                    PlacementQuota.read(quota)
+                            .limits(members, namespaceUsage.reserved(), currentUsage.reserved())) {
+                ResourceVector requested =
+                        limit.cluster().map(updatedUsage::onCluster).orElseGet(updatedUsage::total);
+                if (requested.amount(limit.hard().resource()) > limit.usedByPlacement()
+                        && !limit.admits(requested)) {
                     causes.add(
                             StatusCause.forbidden(
                                     CONTAINERS_FIELD,
-                                    limit.rejectionMessage(requested) + " by the " + requested.pods() + " running replicas"));
+                                    limit.rejectionMessage(requested)
+                                            + " by the "
+                                            + requested.pods()
+                                            + " running replicas"));
                 }
             }
         }

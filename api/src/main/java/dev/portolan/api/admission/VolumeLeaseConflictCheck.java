@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An admission check that denies a ProtectedApplication that would share a Lease with another. Lease names are joined with hyphens, so {@code shop/eu-db} could otherwise fence the volumes of {@code shop-eu/db}.
+ * An admission check that denies a ProtectedApplication that would share a Lease with another.
+ * Lease names are joined with hyphens, so {@code shop/eu-db} could otherwise fence the volumes of
+ * {@code shop-eu/db}.
  */
 final class VolumeLeaseConflictCheck implements AdmissionCheck {
     @Override
@@ -25,8 +27,13 @@ final class VolumeLeaseConflictCheck implements AdmissionCheck {
         }
         Set<ResourceKey> newLeases =
                 leaseKeys(input.object()).collect(Collectors.toCollection(HashSet::new));
-        input.oldObject().stream().flatMap(VolumeLeaseConflictCheck::leaseKeys).forEach(newLeases::remove);
-        return input.objectLister().list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE).stream()
+        input.oldObject().stream()
+                .flatMap(VolumeLeaseConflictCheck::leaseKeys)
+                .forEach(newLeases::remove);
+        return input
+                .objectLister()
+                .list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE)
+                .stream()
                 .filter(other ->
                         !other.name().equals(input.object().name())
                                 || !other.namespace().equals(input.object().namespace()))

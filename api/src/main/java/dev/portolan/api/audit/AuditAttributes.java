@@ -14,12 +14,12 @@ import java.util.Optional;
 
 /**
  * The attributes of a request that audit rules match.
- * @param verb the Kubernetes verb, or the lower-case HTTP method for non-resource requests, including gRPC calls
+ *
+ * @param verb the Kubernetes verb, or the lower-case HTTP method for non-resource requests,
+ *     including gRPC calls
  */
 record AuditAttributes(String verb, String path, Optional<RequestPath.Resource> resource) {
-    /**
- * Classifies a request. A URL that does not parse is treated as a non-resource request.
- */
+    /** Classifies a request. A URL that does not parse is treated as a non-resource request. */
     static AuditAttributes of(AuditedRequest request) {
         String method = request.method().toLowerCase(Locale.ROOT);
         try {
@@ -83,18 +83,17 @@ record AuditAttributes(String verb, String path, Optional<RequestPath.Resource> 
         }
     }
 
-    /**
- * Returns the namespace, or an empty string. For a Namespace object, returns its own name.
- */
+    /** Returns the namespace, or an empty string. For a Namespace object, returns its own name. */
     String namespace() {
-        return resource.map(
-                        target -> isFor(ResourceType.NAMESPACES) ? target.name() : target.namespace().name())
+        return resource.map(target ->
+                        isFor(ResourceType.NAMESPACES) ? target.name() : target.namespace().name())
                 .orElse("");
     }
 
     boolean isFor(ResourceType type) {
-        return resource.filter(
-                        target -> target.group().equals(type.group()) && target.plural().equals(type.plural()))
+        return resource.filter(target ->
+                        target.group().equals(type.group())
+                                && target.plural().equals(type.plural()))
                 .isPresent();
     }
 }

@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.util.RawValue;
 
 import dev.portolan.api.audit.AuditPolicy.Level;
 import dev.portolan.api.audit.AuditPolicy.Stage;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.RequestPath;
 import dev.portolan.api.kube.verb.RequestBodyParser;
 import dev.portolan.api.security.AuthenticationResult;
@@ -33,7 +33,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Builds the {@code audit.k8s.io/v1} Event of one request, and emits it at each stage. Client-supplied strings and bodies are limited in size. Thread-safe.
+ * Builds the {@code audit.k8s.io/v1} Event of one request, and emits it at each stage.
+ * Client-supplied strings and bodies are limited in size. Thread-safe.
  */
 final class AuditEvent implements RequestAudit {
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
@@ -64,7 +65,9 @@ final class AuditEvent implements RequestAudit {
     }
 
     synchronized void onRequestReceived(
-            AuditedRequest request, Optional<UserIdentity> user, AuthenticationResult authentication) {
+            AuditedRequest request,
+            Optional<UserIdentity> user,
+            AuthenticationResult authentication) {
         String id = UUID.randomUUID().toString();
         request.onAuditId().accept(id);
         event.put("kind", "Event")
@@ -155,8 +158,9 @@ final class AuditEvent implements RequestAudit {
     }
 
     /**
- * Returns the name of the created object. If the client requested a Table, the name is only in a cell.
- */
+     * Returns the name of the created object. If the client requested a Table, the name is only in
+     * a cell.
+     */
     private static String createdName(JsonNode response) {
         int column = response.path("columnDefinitions").findValuesAsText("name").indexOf("Name");
         return response.at(column < 0 ? "/metadata/name" : "/rows/0/cells/" + column).asText();
@@ -214,14 +218,17 @@ final class AuditEvent implements RequestAudit {
     }
 
     /**
- * Parses the request body. Returns a missing node if it is malformed; the request handler reports that error.
- */
+     * Parses the request body. Returns a missing node if it is malformed; the request handler
+     * reports that error.
+     */
     private static JsonNode parseRequest(ApiRequest request) {
         try {
             if (request.contentType().contains("apply-patch")) {
                 return RequestBodyParser.parseYamlObject(request.body());
             }
-            return request.method().equals("PATCH") ? RequestBodyParser.parseJson(request) : RequestBodyParser.parseObject(request);
+            return request.method().equals("PATCH")
+                    ? RequestBodyParser.parseJson(request)
+                    : RequestBodyParser.parseObject(request);
         } catch (ApiException e) {
             return MissingNode.getInstance();
         }

@@ -23,7 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Appends audit events to a file on a background thread, and rotates it to {@code FILE.1}, {@code FILE.2} and so on. If the queue or the disk is full, the line is dropped and counted, so that the API keeps serving. Lines are not fsynced. Thread-safe.
+ * Appends audit events to a file on a background thread, and rotates it to {@code FILE.1}, {@code
+ * FILE.2} and so on. If the queue or the disk is full, the line is dropped and counted, so that the
+ * API keeps serving. Lines are not fsynced. Thread-safe.
  */
 public final class AuditFileWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFileWriter.class);
@@ -50,9 +52,7 @@ public final class AuditFileWriter implements AutoCloseable {
         open().close();
     }
 
-    /**
- * Queues a line, which must not include the line terminator. Never blocks.
- */
+    /** Queues a line, which must not include the line terminator. Never blocks. */
     public void append(String line) {
         byte[] bytes = (line + "\n").getBytes(UTF_8);
         if (!freeQueueBytes.tryAcquire(bytes.length)) {
@@ -66,9 +66,7 @@ public final class AuditFileWriter implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the number of lines dropped since this writer was created.
- */
+    /** Returns the number of lines dropped since this writer was created. */
     public long droppedLines() {
         return droppedLines.get();
     }
@@ -116,9 +114,7 @@ public final class AuditFileWriter implements AutoCloseable {
         }
     }
 
-    /**
- * Waits up to five seconds for queued lines to be written, and drops the rest.
- */
+    /** Waits up to five seconds for queued lines to be written, and drops the rest. */
     @Override
     public void close() {
         writer.shutdown();

@@ -47,7 +47,8 @@ public interface AuditLog {
                     switch (authentication) {
                         case AuthenticationResult.Authenticated(UserIdentity identity) ->
                                 Optional.of(identity);
-                        case AuthenticationResult.Anonymous _ -> Optional.of(UserIdentity.ANONYMOUS);
+                        case AuthenticationResult.Anonymous _ ->
+                                Optional.of(UserIdentity.ANONYMOUS);
                         case AuthenticationResult.Rejected _ -> Optional.empty();
                     };
             AuditAttributes info = AuditAttributes.of(request);

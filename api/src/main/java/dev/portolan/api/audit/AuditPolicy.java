@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  */
 public final class AuditPolicy {
     /**
- * The audit levels, in order of increasing detail. Constants are spelled as in the policy file.
- */
+     * The audit levels, in order of increasing detail. Constants are spelled as in the policy file.
+     */
     enum Level {
         None,
         Metadata,
@@ -34,9 +34,7 @@ public final class AuditPolicy {
         RequestResponse
     }
 
-    /**
- * The stages at which a request is logged. Constants are spelled as in the policy file.
- */
+    /** The stages at which a request is logged. Constants are spelled as in the policy file. */
     enum Stage {
         RequestReceived,
         ResponseStarted,
@@ -44,9 +42,7 @@ public final class AuditPolicy {
         Panic
     }
 
-    /**
- * The audit settings that the policy selects for one request.
- */
+    /** The audit settings that the policy selects for one request. */
     record RequestConfig(Level level, List<Stage> omitStages, boolean omitManagedFields) {}
 
     record PolicyFile(
@@ -60,10 +56,16 @@ public final class AuditPolicy {
     record GroupResources(String group, List<String> resources, List<String> resourceNames) {
         boolean matches(RequestPath.Resource resource) {
             String combined =
-                    resource.subresource().isEmpty() ? resource.plural() : resource.plural() + "/" + resource.subresource();
+                    resource.subresource().isEmpty()
+                            ? resource.plural()
+                            : resource.plural() + "/" + resource.subresource();
             return group.equals(resource.group())
                     && isEmptyOrContains(resourceNames, resource.name())
-                    && Stream.of(combined, "*", resource.plural() + "/*", "*/" + resource.subresource())
+                    && Stream.of(
+                                    combined,
+                                    "*",
+                                    resource.plural() + "/*",
+                                    "*/" + resource.subresource())
                             .anyMatch(pattern -> isEmptyOrContains(resources, pattern));
         }
     }
@@ -93,7 +95,8 @@ public final class AuditPolicy {
                     || !isEmptyOrContains(verbs, request.verb())
                     || (!userGroups.isEmpty()
                             && Collections.disjoint(
-                                    userGroups, user.map(UserIdentity::groups).orElse(List.of())))) {
+                                    userGroups,
+                                    user.map(UserIdentity::groups).orElse(List.of())))) {
                 return false;
             }
             if (!resources.isEmpty() || !namespaces.isEmpty()) {
@@ -134,8 +137,9 @@ public final class AuditPolicy {
     }
 
     /**
- * Returns the default policy, which logs the metadata of every request except health and version probes.
- */
+     * Returns the default policy, which logs the metadata of every request except health and
+     * version probes.
+     */
     public static AuditPolicy builtIn() {
         return parse(
                 "the built-in policy",
@@ -150,9 +154,11 @@ public final class AuditPolicy {
     }
 
     /**
- * Parses a policy. Unknown fields are rejected, because a misspelled field would widen its rule.
- * @throws IllegalArgumentException naming the source and the error
- */
+     * Parses a policy. Unknown fields are rejected, because a misspelled field would widen its
+     * rule.
+     *
+     * @throws IllegalArgumentException naming the source and the error
+     */
     public static AuditPolicy parse(String sourceName, String yaml) {
         var mapper = new YAMLMapper();
         for (Class<?> type : List.of(List.class, String.class)) {

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * The request line, headers and client address that an audit event is built from.
+ *
  * @param path the raw path, still percent-encoded
  * @param query the raw query string, or null if there is none
  * @param onAuditId receives the audit ID if the request is logged

@@ -1,21 +1,17 @@
 package dev.portolan.api.audit;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiResponse;
 
 /** The audit record of one request in progress. Thread-safe; only the first completion counts. */
 public interface RequestAudit {
     /** The record of a request that is not logged. */
     RequestAudit NONE = new RequestAudit() {};
 
-    /**
- * The status that is logged if the client disconnects before the response.
- */
+    /** The status that is logged if the client disconnects before the response. */
     int CLIENT_CLOSED_REQUEST = 499;
 
-    /**
- * Records the request body. May parse it, so do not call this on an event loop.
- */
+    /** Records the request body. May parse it, so do not call this on an event loop. */
     default void recordRequestBody(ApiRequest request) {}
 
     /** Logs the start of a long-running response. */

@@ -14,17 +14,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An accepted client connection, which is closed after too long without an open request. Received bytes do not count as activity, so a client cannot hold it open by sending headers slowly.
+ * An accepted client connection, which is closed after too long without an open request. Received
+ * bytes do not count as activity, so a client cannot hold it open by sending headers slowly.
  */
 public final class ClientConnection {
     /**
- * The time allowed for the TLS handshake and the first request's headers. Also the interval of idle checks.
- */
+     * The time allowed for the TLS handshake and the first request's headers. Also the interval of
+     * idle checks.
+     */
     static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
-    /**
- * Gives an idle timeout of 100 to 120 s, so that Go clients, which use 90 s, close first.
- */
+    /** Gives an idle timeout of 100 to 120 s, so that Go clients, which use 90 s, close first. */
     static final int MAX_IDLE_CHECKS = 5;
 
     private static final AttributeKey<ClientConnection> KEY =
@@ -75,9 +75,10 @@ public final class ClientConnection {
     }
 
     /**
- * Counts a request as open until {@link #endRequest}. Call this on the event loop.
- * @return false if the user has too many connections, in which case call {@link #abort}
- */
+     * Counts a request as open until {@link #endRequest}. Call this on the event loop.
+     *
+     * @return false if the user has too many connections, in which case call {@link #abort}
+     */
     public boolean beginRequest(UserIdentity caller) {
         openRequests.incrementAndGet();
         idleChecks = 0;
@@ -100,9 +101,7 @@ public final class ClientConnection {
         openRequests.decrementAndGet();
     }
 
-    /**
- * Closes the socket immediately and discards pending output. Safe to call from any thread.
- */
+    /** Closes the socket immediately and discards pending output. Safe to call from any thread. */
     public void abort() {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         var _ = first == null ? channel.close() : first.close();

@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the connections of one port. A connection is anonymous from the TCP accept until its first authenticated request. At the anonymous limit, a new connection evicts the oldest one of the busiest address, so a flood cannot lock out new clients. Thread-safe.
+ * Limits the connections of one port. A connection is anonymous from the TCP accept until its first
+ * authenticated request. At the anonymous limit, a new connection evicts the oldest one of the
+ * busiest address, so a flood cannot lock out new clients. Thread-safe.
  */
 public final class ConnectionLimits {
     static final int MAX_ANONYMOUS = 1024;

@@ -7,9 +7,7 @@ import java.time.Duration;
  * negative. All times are nanoseconds of a monotonic clock. Not thread-safe.
  */
 final class CpuBudget {
-    /**
- * Caps the debt, so that one expensive request does not lock a user out for hours.
- */
+    /** Caps the debt, so that one expensive request does not lock a user out for hours. */
     private static final long MAX_DELAY_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final double cores;
@@ -25,7 +23,8 @@ final class CpuBudget {
     }
 
     void charge(long cpuNanos, long nowNanos) {
-        long delayNanos = Math.max(zeroBalanceAtNanos - nowNanos, -refillNanos) + (long) (cpuNanos / cores);
+        long delayNanos =
+                Math.max(zeroBalanceAtNanos - nowNanos, -refillNanos) + (long) (cpuNanos / cores);
         zeroBalanceAtNanos = nowNanos + Math.min(delayNanos, MAX_DELAY_NANOS);
     }
 

@@ -9,7 +9,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Per-user flow control, which divides a node's resources among users by the cost of their requests. A user who exceeds a limit is first delayed and then rejected. Members of {@code system:masters} have no CPU limit and larger buffers. One instance serves all ports of a node. Thread-safe.
+ * Per-user flow control, which divides a node's resources among users by the cost of their
+ * requests. A user who exceeds a limit is first delayed and then rejected. Members of {@code
+ * system:masters} have no CPU limit and larger buffers. One instance serves all ports of a node.
+ * Thread-safe.
  */
 public final class FlowControl {
     private static final int MIN_SWEEP_THRESHOLD = 1024;
@@ -34,15 +37,19 @@ public final class FlowControl {
     public FlowControl(UserLimits limits) {
         this.limits = limits;
         administrators =
-                new UserFlowAccount(UserIdentity.ADMINISTRATORS, true, limits, new UserFlowAccount.Totals());
+                new UserFlowAccount(
+                        UserIdentity.ADMINISTRATORS, true, limits, new UserFlowAccount.Totals());
     }
 
     /**
- * Registers a request. Never blocks.
- * @param caller the authenticated identity, before impersonation
- * @param address the client's IP address; each anonymous address counts as a separate user, so that a flood does not fail health probes
- * @return a permit, or empty if the caller is at the hard limit of open requests, where even an error response costs too much
- */
+     * Registers a request. Never blocks.
+     *
+     * @param caller the authenticated identity, before impersonation
+     * @param address the client's IP address; each anonymous address counts as a separate user, so
+     *     that a flood does not fail health probes
+     * @return a permit, or empty if the caller is at the hard limit of open requests, where even an
+     *     error response costs too much
+     */
     public synchronized Optional<RequestPermit> open(UserIdentity caller, String address) {
         UserFlowAccount account = accountFor(caller, address);
         return account.requests.tryAdd(1)
@@ -61,6 +68,8 @@ public final class FlowControl {
         boolean anonymous = caller.equals(UserIdentity.ANONYMOUS);
         return accounts.computeIfAbsent(
                 anonymous ? caller.user() + " at " + address : caller.user(),
-                name -> new UserFlowAccount(name, false, limits, anonymous ? anonymousTotals : totals));
+                name ->
+                        new UserFlowAccount(
+                                name, false, limits, anonymous ? anonymousTotals : totals));
     }
 }

@@ -11,12 +11,15 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * The flow control handle of one request, held from the arrival of its headers to the end of its response. Methods throw {@link ThrottledException} if the user is over a limit. Only {@link #execute} and {@link #encode} block. Thread-safe.
+ * The flow control handle of one request, held from the arrival of its headers to the end of its
+ * response. Methods throw {@link ThrottledException} if the user is over a limit. Only {@link
+ * #execute} and {@link #encode} block. Thread-safe.
  */
 public final class RequestPermit implements AutoCloseable {
     /**
- * Streams may wait longer than requests, because a client whose watch ends does an expensive relist.
- */
+     * Streams may wait longer than requests, because a client whose watch ends does an expensive
+     * relist.
+     */
     private static final int STREAM_WAIT_FACTOR = 6;
 
     /** Queue entries, promises and frame headers of one pending write. */
@@ -38,8 +41,9 @@ public final class RequestPermit implements AutoCloseable {
     }
 
     /**
- * Charges the fixed request cost, or rejects the request before its body is buffered if it cannot execute in time.
- */
+     * Charges the fixed request cost, or rejects the request before its body is buffered if it
+     * cannot execute in time.
+     */
     public void admit() {
         if (account.requests.isOverHalf()) {
             throw account.throttled("has too many open requests");
@@ -66,7 +70,7 @@ public final class RequestPermit implements AutoCloseable {
             return;
         }
         account.charge(RequestCost.NANOS_PER_WATCH);
-if (!account.watches.tryAdd(1)) {
+        if (!account.watches.tryAdd(1)) {
             throw account.throttled("has too many open watches");
         }
         isWatch = true;
@@ -74,8 +78,9 @@ if (!account.watches.tryAdd(1)) {
     }
 
     /**
- * Waits for a seat and for CPU budget, runs the work, and charges its CPU time. Rethrows the work's exceptions.
- */
+     * Waits for a seat and for CPU budget, runs the work, and charges its CPU time. Rethrows the
+     * work's exceptions.
+     */
     public <T> T execute(Supplier<T> work) throws InterruptedException {
         if (account.isAdministrator) {
             return work.get();
@@ -91,10 +96,12 @@ if (!account.watches.tryAdd(1)) {
     }
 
     /**
- * Waits until the user has output buffer capacity, then encodes the next chunk of a stream. The chunk is already counted by {@link #reserveOutput} on return.
- * @param encoder must not block; returns empty if there is nothing to send
- * @param size returns the size of a chunk in bytes
- */
+     * Waits until the user has output buffer capacity, then encodes the next chunk of a stream. The
+     * chunk is already counted by {@link #reserveOutput} on return.
+     *
+     * @param encoder must not block; returns empty if there is nothing to send
+     * @param size returns the size of a chunk in bytes
+     */
     public <T> Optional<T> encode(Supplier<Optional<T>> encoder, ToIntFunction<T> size)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + maxWaitNanos * STREAM_WAIT_FACTOR;
@@ -112,7 +119,9 @@ if (!account.watches.tryAdd(1)) {
         }
     }
 
-    /** Counts output as unread until {@link #releaseOutput}, even if the permit is closed before. */
+    /**
+     * Counts output as unread until {@link #releaseOutput}, even if the permit is closed before.
+     */
     public void reserveOutput(int bytes) {
         account.outputBytes.add((long) bytes + WRITE_OVERHEAD_BYTES);
         account.charge(

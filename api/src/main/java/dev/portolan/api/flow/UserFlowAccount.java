@@ -10,15 +10,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The flow control state of one user on this node: open requests, watches, buffers and CPU budget. Thread-safe.
+ * The flow control state of one user on this node: open requests, watches, buffers and CPU budget.
+ * Thread-safe.
  */
 final class UserFlowAccount {
     private static final Logger LOG = LoggerFactory.getLogger(UserFlowAccount.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     /**
- * The polling interval of waiting threads. Capacity that other users release does not notify this account.
- */
+     * The polling interval of waiting threads. Capacity that other users release does not notify
+     * this account.
+     */
     private static final long RECHECK_NANOS = Duration.ofMillis(250).toNanos();
 
     private static final int SEATS = 4;
@@ -28,9 +30,7 @@ final class UserFlowAccount {
     private static final int ADMINISTRATOR_FACTOR = 8;
     private static final long MAX_ADMINISTRATOR_WATCHES = 16_384;
 
-    /**
- * The combined usage of all accounts that share a pool.
- */
+    /** The combined usage of all accounts that share a pool. */
     record Totals(
             AtomicLong requests, AtomicLong watches, AtomicLong bodyBytes, AtomicLong outputBytes) {
         Totals() {
@@ -41,21 +41,21 @@ final class UserFlowAccount {
     final boolean isAdministrator;
 
     /**
- * Open requests, excluding watches. The upper half of the limit is for requests whose rejection is pending.
- */
+     * Open requests, excluding watches. The upper half of the limit is for requests whose rejection
+     * is pending.
+     */
     final UserShare requests;
 
     final UserShare watches;
     final UserShare bodyBytes;
 
     /**
- * Output that the client has not read. Streams pause at half the limit, which leaves capacity for ordinary requests.
- */
+     * Output that the client has not read. Streams pause at half the limit, which leaves capacity
+     * for ordinary requests.
+     */
     final UserShare outputBytes;
 
-    /**
- * Limits the number of requests that execute concurrently.
- */
+    /** Limits the number of requests that execute concurrently. */
     final Semaphore seats = new Semaphore(SEATS, true);
 
     /** Streams encode one at a time, so that one user occupies one carrier thread at most. */
@@ -68,7 +68,7 @@ final class UserFlowAccount {
 
     // guarded by this
     private final CpuBudget cpuBudget;
-private final CpuBudget peakCpu;
+    private final CpuBudget peakCpu;
     private long nextLogAtNanos = System.nanoTime();
 
     UserFlowAccount(String name, boolean isAdministrator, UserLimits limits, Totals totals) {
@@ -83,38 +83,41 @@ private final CpuBudget peakCpu;
         bodyBytes = new UserShare(MAX_BODY_BYTES * factor, totals.bodyBytes());
         outputBytes = new UserShare(MAX_OUTPUT_BYTES * factor, totals.outputBytes());
         cpuBudget = new CpuBudget(limits, System.nanoTime());
-peakCpu = new CpuBudget(limits.peak(), System.nanoTime());
+        peakCpu = new CpuBudget(limits.peak(), System.nanoTime());
     }
 
     void charge(long cpuNanos) {
         if (!isAdministrator) {
             synchronized (this) {
                 long now = System.nanoTime();
-cpuBudget.charge(cpuNanos, now);
-peakCpu.charge(cpuNanos, now);
+                cpuBudget.charge(cpuNanos, now);
+                peakCpu.charge(cpuNanos, now);
             }
         }
     }
 
     /**
- * Returns the time until CPU budget is available.
- * @throws ThrottledException if that is after the deadline
- */
+     * Returns the time until CPU budget is available.
+     *
+     * @throws ThrottledException if that is after the deadline
+     */
     synchronized long cpuDelayNanos(long deadlineNanos) {
         long now = System.nanoTime();
         long delayNanos = cpuBudget.delayNanos(now);
         if (delayNanos > 0 && delayNanos > deadlineNanos - now) {
             throw throttled("has used up its share of CPU time");
         }
-// The peak rate only delays: a user with budget left is not refused for it.
-return Math.max(delayNanos, Math.min(peakCpu.delayNanos(now), deadlineNanos - now));
+        // The peak rate only delays: a user with budget left is not refused for it.
+        return Math.max(delayNanos, Math.min(peakCpu.delayNanos(now), deadlineNanos - now));
     }
 
     /**
- * Waits until the user has CPU budget and output buffer capacity.
- * @throws ThrottledException if the deadline cannot be met
- */
-    synchronized void awaitCapacity(boolean isStream, long deadlineNanos) throws InterruptedException {
+     * Waits until the user has CPU budget and output buffer capacity.
+     *
+     * @throws ThrottledException if the deadline cannot be met
+     */
+    synchronized void awaitCapacity(boolean isStream, long deadlineNanos)
+            throws InterruptedException {
         while (true) {
             long delayNanos = cpuDelayNanos(deadlineNanos);
             if (delayNanos == 0) {
@@ -147,8 +150,8 @@ return Math.max(delayNanos, Math.min(peakCpu.delayNanos(now), deadlineNanos - no
     }
 
     /**
- * Returns true if the account holds nothing and has a full CPU budget, so it can be discarded.
- */
+     * Returns true if the account holds nothing and has a full CPU budget, so it can be discarded.
+     */
     synchronized boolean isIdle() {
         return requests.isUnused()
                 && watches.isUnused()

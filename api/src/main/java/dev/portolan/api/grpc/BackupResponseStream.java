@@ -16,7 +16,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An output stream that sends a backup to a gRPC client in chunks. Writes block while the client is not reading, which bounds memory use. For use by one writer thread.
+ * An output stream that sends a backup to a gRPC client in chunks. Writes block while the client is
+ * not reading, which bounds memory use. For use by one writer thread.
  */
 final class BackupResponseStream extends OutputStream {
     private static final int CHUNK_BYTES = 64 * 1024;
@@ -30,14 +31,10 @@ final class BackupResponseStream extends OutputStream {
     private int chunkLength;
     private long bytesWritten;
 
-    /**
- * Set on the call's Vert.x context, and read by the writer thread.
- */
+    /** Set on the call's Vert.x context, and read by the writer thread. */
     private volatile boolean cancelled;
 
-    /**
- * Must be called on the call's Vert.x context.
- */
+    /** Must be called on the call's Vert.x context. */
     BackupResponseStream(
             Context context, GrpcServerRequest<CreateBackupRequest, CreateBackupResponse> call) {
         this.context = context;
@@ -74,9 +71,7 @@ final class BackupResponseStream extends OutputStream {
         }
     }
 
-    /**
- * Sends the last chunk, waits until all chunks are written, and completes the call.
- */
+    /** Sends the last chunk, waits until all chunks are written, and completes the call. */
     void end() throws IOException {
         if (chunkLength > 0) {
             sendChunk();
@@ -112,7 +107,9 @@ final class BackupResponseStream extends OutputStream {
             if (!sendPermits.tryAcquire(count, WRITE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new RpcException(
                         RpcException.Reason.OVERLOADED,
-                        "the client has not read any backup data for " + WRITE_TIMEOUT.toSeconds() + " s");
+                        "the client has not read any backup data for "
+                                + WRITE_TIMEOUT.toSeconds()
+                                + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

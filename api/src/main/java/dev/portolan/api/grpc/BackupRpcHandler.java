@@ -24,7 +24,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
- * The gRPC {@code BackupService}. Streams one backup at a time, at the pace at which the client reads it.
+ * The gRPC {@code BackupService}. Streams one backup at a time, at the pace at which the client
+ * reads it.
  */
 final class BackupRpcHandler implements Service {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRpcHandler.class);
@@ -36,8 +37,9 @@ final class BackupRpcHandler implements Service {
     private final Semaphore backupSlot = new Semaphore(1);
 
     /**
- * @param callExecutor must use platform threads, because encoding a large state would monopolize a virtual thread's carrier
- */
+     * @param callExecutor must use platform threads, because encoding a large state would
+     *     monopolize a virtual thread's carrier
+     */
     BackupRpcHandler(
             Vertx vertx,
             BackupSource backupSource,
@@ -83,7 +85,8 @@ final class BackupRpcHandler implements Service {
         if (!backupSlot.tryAcquire()) {
             throw new RpcException(
                     RpcException.Reason.OVERLOADED,
-                    "another backup is being taken from this node; try again later or use another node");
+                    "another backup is being taken from this node; try again later or use another"
+                            + " node");
         }
         try {
             backupSource.write(stream);
@@ -105,7 +108,9 @@ final class BackupRpcHandler implements Service {
     private static StoreException withRecoveryHint(StoreException unavailable) {
         return new StoreException(
                 StoreException.Reason.UNAVAILABLE,
-                unavailable.getMessage() + "; if the other nodes are permanently lost, stop this node and back up its files: portolan backup create FILE --data-dir DIR",
+                unavailable.getMessage()
+                        + "; if the other nodes are permanently lost, stop this node and back up"
+                        + " its files: portolan backup create FILE --data-dir DIR",
                 unavailable);
     }
 

@@ -12,20 +12,24 @@ import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request wrapper that limits the bytes and messages of a gRPC call before Vert.x buffers them. This is needed because Vert.x runs the handler for every message, even in a unary call. A call that exceeds a limit is reset with ENHANCE_YOUR_CALM, which clients report as RESOURCE_EXHAUSTED. Confined to the event loop.
- * @see <a href="https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md">gRPC over HTTP/2</a>
+ * A request wrapper that limits the bytes and messages of a gRPC call before Vert.x buffers them.
+ * This is needed because Vert.x runs the handler for every message, even in a unary call. A call
+ * that exceeds a limit is reset with ENHANCE_YOUR_CALM, which clients report as RESOURCE_EXHAUSTED.
+ * Confined to the event loop.
+ *
+ * @see <a href="https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md">gRPC over
+ *     HTTP/2</a>
  */
 final class BoundedGrpcRequest extends HttpServerRequestWrapper {
     private static final int ENHANCE_YOUR_CALM = 0xb;
 
-    /**
- * The size of the gRPC message prefix: a compression flag and a four-byte length.
- */
+    /** The size of the gRPC message prefix: a compression flag and a four-byte length. */
     private static final int PREFIX_BYTES = 5;
 
     /**
- * The reflection service ignores back pressure, so each request reserves memory for its response.
- */
+     * The reflection service ignores back pressure, so each request reserves memory for its
+     * response.
+     */
     private static final int REFLECTION_RESPONSE_BYTES = 64 * 1024;
 
     private final RequestPermit permit;
@@ -53,7 +57,8 @@ final class BoundedGrpcRequest extends HttpServerRequestWrapper {
         }
         long newMessages = countMessages(data);
         try {
-            permit.reserveInput(data.length() + (isReflection ? newMessages * REFLECTION_RESPONSE_BYTES : 0));
+            permit.reserveInput(
+                    data.length() + (isReflection ? newMessages * REFLECTION_RESPONSE_BYTES : 0));
             rejected = messageCount > 1 && !isReflection;
         } catch (ThrottledException e) {
             rejected = true;
@@ -74,7 +79,8 @@ final class BoundedGrpcRequest extends HttpServerRequestWrapper {
                 if (prefixBytesRead++ == 0) {
                     messageCount++;
                 } else {
-                    remainingMessageBytes = (remainingMessageBytes << 8) | data.getUnsignedByte(position);
+                    remainingMessageBytes =
+                            (remainingMessageBytes << 8) | data.getUnsignedByte(position);
                 }
                 position++;
             } else {

@@ -1,11 +1,11 @@
 package dev.portolan.api.grpc;
 
-import dev.portolan.api.listener.ApiStartupException;
-import dev.portolan.api.listener.ServingEndpoint;
-import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.grpc.v1.NodeServiceGrpcService;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcService;
+import dev.portolan.api.listener.ApiStartupException;
+import dev.portolan.api.listener.HttpsListener;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.resource.ResourceStore;
@@ -26,7 +26,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The gRPC server for the placement, replica, node and backup services, over HTTP/2 with TLS. Health checks are public; reflection requires authentication.
+ * The gRPC server for the placement, replica, node and backup services, over HTTP/2 with TLS.
+ * Health checks are public; reflection requires authentication.
  */
 public final class GrpcApiServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcApiServer.class);
@@ -38,11 +39,12 @@ public final class GrpcApiServer implements AutoCloseable {
     }
 
     /**
- * Starts a server and blocks until it is listening. Do not call this on an event loop.
- * @param store the source of RBAC objects and of the state that {@code ReplicaService} streams
- * @param isReady supplies the health status; must not block
- * @throws ApiStartupException if the port cannot be opened
- */
+     * Starts a server and blocks until it is listening. Do not call this on an event loop.
+     *
+     * @param store the source of RBAC objects and of the state that {@code ReplicaService} streams
+     * @param isReady supplies the health status; must not block
+     * @throws ApiStartupException if the port cannot be opened
+     */
     public static GrpcApiServer start(
             Vertx vertx,
             ServingEndpoint endpoint,
@@ -62,7 +64,8 @@ public final class GrpcApiServer implements AutoCloseable {
                         RbacAuthorizer.backedBy(store),
                         new GrpcFlowControl(vertx, endpoint.flowControl()),
                         grpc);
-        GrpcCallExecutor callExecutor = new GrpcCallExecutor(vertx, authHandler, endpoint.flowControl(), handlerThreads);
+        GrpcCallExecutor callExecutor =
+                new GrpcCallExecutor(vertx, authHandler, endpoint.flowControl(), handlerThreads);
         grpc.addService(new PlacementRpcHandler(vertx, placements, callExecutor));
         grpc.addService(new NodeRpcHandler(cluster, callExecutor));
         grpc.addService(new ReplicaRpcHandler(vertx, store, callExecutor));
@@ -74,7 +77,8 @@ public final class GrpcApiServer implements AutoCloseable {
                         vertx,
                         backupSource,
                         authHandler::caller,
-                        new GrpcCallExecutor(vertx, authHandler, endpoint.flowControl(), backupThreads)));
+                        new GrpcCallExecutor(
+                                vertx, authHandler, endpoint.flowControl(), backupThreads)));
         grpc.addService(
                 HealthService.create(vertx)
                         .register("", () -> Future.succeededFuture(isReady.getAsBoolean()))
@@ -99,16 +103,12 @@ public final class GrpcApiServer implements AutoCloseable {
         return new GrpcApiServer(listener);
     }
 
-    /**
- * Returns the bound port.
- */
+    /** Returns the bound port. */
     public int port() {
         return listener.port();
     }
 
-    /**
- * Ends the calls in flight and blocks until the port is released.
- */
+    /** Ends the calls in flight and blocks until the port is released. */
     @Override
     public void close() {
         listener.close();

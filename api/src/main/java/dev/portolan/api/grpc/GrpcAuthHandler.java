@@ -1,12 +1,12 @@
 package dev.portolan.api.grpc;
 
-import dev.portolan.api.listener.EndpointSecurity;
-import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.access.Impersonation;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.listener.EndpointSecurity;
+import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.security.AuthenticationResult;
 import dev.portolan.api.security.RequestAuthenticator;
 import dev.portolan.api.security.UserIdentity;
@@ -23,7 +23,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The first handler of every gRPC call: authenticates it, starts its audit record, and authorizes impersonation. Health checks need no credentials.
+ * The first handler of every gRPC call: authenticates it, starts its audit record, and authorizes
+ * impersonation. Health checks need no credentials.
  */
 final class GrpcAuthHandler implements Handler<HttpServerRequest> {
     private static final String HEALTH_PATH_PREFIX = "/grpc.health.v1.Health/";
@@ -68,13 +69,15 @@ final class GrpcAuthHandler implements Handler<HttpServerRequest> {
                             audit,
                             "this call needs the metadata \"authorization: Bearer TOKEN\" or a"
                                     + " client certificate");
-            case AuthenticationResult.Rejected rejected -> rejectUnauthenticated(request, audit, rejected.reason());
+            case AuthenticationResult.Rejected rejected ->
+                    rejectUnauthenticated(request, audit, rejected.reason());
         }
     }
 
     /**
- * Authorizes impersonation on a worker thread, because tenants control how many bindings must be read.
- */
+     * Authorizes impersonation on a worker thread, because tenants control how many bindings must
+     * be read.
+     */
     private void checkImpersonation(HttpServerRequest request, UserIdentity caller) {
         Optional<UserIdentity> impersonated;
         try {
@@ -138,7 +141,8 @@ final class GrpcAuthHandler implements Handler<HttpServerRequest> {
                 () -> HttpsListener.peerCertificates(connection));
     }
 
-    private void rejectUnauthenticated(HttpServerRequest request, RequestAudit audit, String reason) {
+    private void rejectUnauthenticated(
+            HttpServerRequest request, RequestAudit audit, String reason) {
         flowControl.admit(
                 request,
                 UserIdentity.ANONYMOUS,

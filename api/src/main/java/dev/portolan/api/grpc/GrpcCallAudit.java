@@ -12,9 +12,7 @@ final class GrpcCallAudit {
 
     private GrpcCallAudit() {}
 
-    /**
- * Registers handlers that log the end of a call, and the start of the response for a watch.
- */
+    /** Registers handlers that log the end of a call, and the start of the response for a watch. */
     static void attach(HttpServerRequest request, RequestAudit audit) {
         HttpServerResponse response = request.response();
         String path = String.valueOf(request.path());
@@ -36,7 +34,9 @@ final class GrpcCallAudit {
     /** Maps the status as google/rpc/code.proto does. */
     private static int httpStatus(HttpServerResponse response) {
         String status =
-                (response.headers().contains(STATUS_HEADER) ? response.headers() : response.trailers())
+                (response.headers().contains(STATUS_HEADER)
+                                ? response.headers()
+                                : response.trailers())
                         .get(STATUS_HEADER);
         if (status == null) {
             return response.getStatusCode() == 200

@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs blocking gRPC handlers off the event loop under flow control, and writes each response on its call's Vert.x context.
+ * Runs blocking gRPC handlers off the event loop under flow control, and writes each response on
+ * its call's Vert.x context.
  */
 final class GrpcCallExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcCallExecutor.class);
@@ -32,7 +33,8 @@ final class GrpcCallExecutor {
     private final Executor executor;
     private final FlowControl flow;
 
-    GrpcCallExecutor(Vertx vertx, GrpcAuthHandler authHandler, FlowControl flow, Executor executor) {
+    GrpcCallExecutor(
+            Vertx vertx, GrpcAuthHandler authHandler, FlowControl flow, Executor executor) {
         this.flow = flow;
         this.vertx = vertx;
         this.authHandler = authHandler;
@@ -40,8 +42,9 @@ final class GrpcCallExecutor {
     }
 
     /**
- * The blocking handler of a unary call, with request type {@code Q} and response type {@code A}.
- */
+     * The blocking handler of a unary call, with request type {@code Q} and response type {@code
+     * A}.
+     */
     interface UnaryHandler<Q, A> {
         A handle(Q request, UserIdentity identity);
     }
@@ -52,8 +55,9 @@ final class GrpcCallExecutor {
     }
 
     /**
- * Serves a unary call. Like {@link #run} and {@link #watch}, this must be called on the call's Vert.x context.
- */
+     * Serves a unary call. Like {@link #run} and {@link #watch}, this must be called on the call's
+     * Vert.x context.
+     */
     <Q extends MessageLite, A extends MessageLite> void unary(
             GrpcServerRequest<Q, A> call, UnaryHandler<Q, A> handler) {
         Context context = vertx.getOrCreateContext();
@@ -71,7 +75,8 @@ final class GrpcCallExecutor {
                             permit.reserveInput(request.getSerializedSize());
                             A response =
                                     permit.execute(() ->
-                                            audit.runInScope(() -> handler.handle(request, identity)));
+                                            audit.runInScope(
+                                                    () -> handler.handle(request, identity)));
                             int bytes = response.getSerializedSize();
                             permit.reserveOutput(bytes);
                             context.runOnContext(_ ->
@@ -133,9 +138,11 @@ final class GrpcCallExecutor {
     }
 
     /**
- * Opens a separate permit for the handler, which keeps running after the client cancels the call.
- */
-    private Optional<RequestPermit> openPermit(GrpcServerRequest<?, ?> call, UserIdentity identity) {
+     * Opens a separate permit for the handler, which keeps running after the client cancels the
+     * call.
+     */
+    private Optional<RequestPermit> openPermit(
+            GrpcServerRequest<?, ?> call, UserIdentity identity) {
         Optional<RequestPermit> permit =
                 flow.open(identity, call.connection().remoteAddress().host());
         if (permit.isEmpty()) {
@@ -166,9 +173,7 @@ final class GrpcCallExecutor {
         }
     }
 
-    /**
- * Ends a call with the status for a failure. Safe to call from any thread.
- */
+    /** Ends a call with the status for a failure. Safe to call from any thread. */
     static void fail(Context context, GrpcServerRequest<?, ?> call, RuntimeException failure) {
         context.runOnContext(_ ->
                 tryWrite(() -> {
@@ -178,8 +183,9 @@ final class GrpcCallExecutor {
     }
 
     /**
- * Runs a write, which must happen on the call's context. Returns a failed future if the call was cancelled or its deadline has passed.
- */
+     * Runs a write, which must happen on the call's context. Returns a failed future if the call
+     * was cancelled or its deadline has passed.
+     */
     static Future<Void> tryWrite(Supplier<Future<Void>> write) {
         try {
             return write.get();

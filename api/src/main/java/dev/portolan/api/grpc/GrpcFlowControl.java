@@ -25,9 +25,7 @@ final class GrpcFlowControl {
         this.flow = flow;
     }
 
-    /**
- * Passes the call to {@code next}, or rejects it.
- */
+    /** Passes the call to {@code next}, or rejects it. */
     void admit(
             HttpServerRequest request,
             UserIdentity caller,

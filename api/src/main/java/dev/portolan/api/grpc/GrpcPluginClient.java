@@ -32,15 +32,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The gRPC client for external placement plugins. Keeps one connection per plugin. A timeout or error is logged and returned as a response without cluster results.
+ * The gRPC client for external placement plugins. Keeps one connection per plugin. A timeout or
+ * error is logged and returned as a response without cluster results.
  */
 public final class GrpcPluginClient implements PlacementPluginClient, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPluginClient.class);
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     /**
- * Bounds a response, because it is stored in the Placement. The gRPC client also limits a message to 256 KiB.
- */
+     * Bounds a response, because it is stored in the Placement. The gRPC client also limits a
+     * message to 256 KiB.
+     */
     private static final int MAX_CLUSTER_RESULTS = 2_000;
 
     private final Vertx vertx = Vertx.vertx();
@@ -136,7 +138,8 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
         return request.build();
     }
 
-    private static PluginResponse failedResponse(PlacementPlugin plugin, Instant now, String reason) {
+    private static PluginResponse failedResponse(
+            PlacementPlugin plugin, Instant now, String reason) {
         LOG.warn("event=plugin_silent plugin={} reason=\"{}\"", plugin.name(), reason);
         return PluginResponse.failed(plugin.name(), now, reason);
     }

@@ -17,15 +17,13 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Base64;
 
-/**
- * Maps exceptions to gRPC status codes, messages and trailers.
- */
+/** Maps exceptions to gRPC status codes, messages and trailers. */
 final class GrpcStatusMapper {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcStatusMapper.class);
 
     /**
- * The standard trailer for error details. Its value is a serialized {@code google.rpc.Status}.
- */
+     * The standard trailer for error details. Its value is a serialized {@code google.rpc.Status}.
+     */
     private static final String DETAILS_TRAILER = "grpc-status-details-bin";
 
     /** Clients accept 8 KiB of trailers, and the message is percent-encoded. */
@@ -33,9 +31,7 @@ final class GrpcStatusMapper {
 
     private GrpcStatusMapper() {}
 
-    /**
- * Ends a call with the status for a failure. Must be called on the call's Vert.x context.
- */
+    /** Ends a call with the status for a failure. Must be called on the call's Vert.x context. */
     static void endWithError(GrpcServerResponse<?, ?> response, Throwable failure) {
         GrpcStatus status = statusOf(failure);
         if (failure instanceof UnplacedReplicasException unplaced) {
@@ -49,7 +45,8 @@ final class GrpcStatusMapper {
             response.statusMessage("internal server error; see the server log");
         } else {
             response.statusMessage(
-                    FailureStatus.abbreviate(String.valueOf(failure.getMessage()), MAX_MESSAGE_LENGTH));
+                    FailureStatus.abbreviate(
+                            String.valueOf(failure.getMessage()), MAX_MESSAGE_LENGTH));
         }
         response.status(status).end();
     }
@@ -69,7 +66,8 @@ final class GrpcStatusMapper {
                                 .addDetails(
                                         Any.pack(
                                                 PlacementProtos.toDecision(
-                                                        unplaced.plan(), unplaced.plan().verdicts())))
+                                                        unplaced.plan(),
+                                                        unplaced.plan().verdicts())))
                                 .build()
                                 .toByteArray());
     }

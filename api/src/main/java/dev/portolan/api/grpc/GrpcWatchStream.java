@@ -18,7 +18,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * The response stream of a gRPC watch. Responses are produced on the store's thread and written on the call's Vert.x context. A client that reads too slowly gets an error that tells it to resume.
+ * The response stream of a gRPC watch. Responses are produced on the store's thread and written on
+ * the call's Vert.x context. A client that reads too slowly gets an error that tells it to resume.
+ *
  * @param <A> the response message type
  */
 final class GrpcWatchStream<A extends MessageLite> {
@@ -31,9 +33,7 @@ final class GrpcWatchStream<A extends MessageLite> {
     private final AtomicBoolean ended = new AtomicBoolean();
     private final AtomicReference<@Nullable Subscription> subscription = new AtomicReference<>();
 
-    /**
- * Accessed only on the call's context.
- */
+    /** Accessed only on the call's context. */
     private boolean headersSent;
 
     GrpcWatchStream(Context context, GrpcServerRequest<?, A> call, RequestPermit permit) {
@@ -49,8 +49,8 @@ final class GrpcWatchStream<A extends MessageLite> {
     }
 
     /**
- * Takes ownership of the subscription that feeds this stream, and sends the response headers.
- */
+     * Takes ownership of the subscription that feeds this stream, and sends the response headers.
+     */
     void attach(Subscription source) {
         subscription.set(source);
         if (ended.get()) {
@@ -68,9 +68,7 @@ final class GrpcWatchStream<A extends MessageLite> {
         return ended.get();
     }
 
-    /**
- * Builds and sends a response. Blocks while the user has too much unread output.
- */
+    /** Builds and sends a response. Blocks while the user has too much unread output. */
     void write(Supplier<A> response) {
         if (ended.get()) {
             return;
@@ -119,9 +117,7 @@ final class GrpcWatchStream<A extends MessageLite> {
         }
     }
 
-    /**
- * Releases the subscription and the permit. Returns true on the first call only.
- */
+    /** Releases the subscription and the permit. Returns true on the first call only. */
     private boolean close() {
         boolean first = ended.compareAndSet(false, true);
         unsubscribe();

@@ -3,8 +3,8 @@ package dev.portolan.api.grpc;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.AuditedRequest;
 import dev.portolan.api.audit.RequestAudit;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.security.AuthenticationResult;
 
@@ -29,10 +29,9 @@ record GrpcWriteAudit(
         return ScopedValue.where(CURRENT, this).call(work::get);
     }
 
-    /**
- * Executes a write, and logs it for the current call unless it is a dry run.
- */
-    static ApiResponse.Buffered executeAndLog(ResourceRequest resourceRequest, Supplier<ApiResponse.Buffered> write) {
+    /** Executes a write, and logs it for the current call unless it is a dry run. */
+    static ApiResponse.Buffered executeAndLog(
+            ResourceRequest resourceRequest, Supplier<ApiResponse.Buffered> write) {
         RequestAudit audit =
                 CURRENT.isBound() && !resourceRequest.isDryRun()
                         ? CURRENT.get().begin(resourceRequest)
@@ -54,7 +53,9 @@ record GrpcWriteAudit(
         String path =
                 (resourceRequest.kind().group().isEmpty() ? "/api/" : "/apis/")
                         + resourceRequest.kind().apiVersion()
-                        + (resourceRequest.namespace().isNone() ? "" : "/namespaces/" + resourceRequest.namespace())
+                        + (resourceRequest.namespace().isNone()
+                                ? ""
+                                : "/namespaces/" + resourceRequest.namespace())
                         + "/"
                         + resourceRequest.kind().plural()
                         + "/"

@@ -3,12 +3,12 @@ package dev.portolan.api.grpc;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.verb.RequestBodyParser;
-import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
@@ -25,7 +25,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Runs manifests from gRPC calls through the Kubernetes API's write path, so they get the same authorization, validation and admission as a server-side apply from kubectl. Thread-safe.
+ * Runs manifests from gRPC calls through the Kubernetes API's write path, so they get the same
+ * authorization, validation and admission as a server-side apply from kubectl. Thread-safe.
  */
 final class ManifestWriter {
     static final String FIELD_MANAGER = "portolan-grpc";
@@ -45,9 +46,10 @@ final class ManifestWriter {
     }
 
     /**
- * Looks up a served kind.
- * @throws RpcException if the kind is not served
- */
+     * Looks up a served kind.
+     *
+     * @throws RpcException if the kind is not served
+     */
     ServedKind resolveKind(String apiVersion, String kind) {
         return kinds.byKind(apiVersion, kind)
                 .orElseThrow(() ->
@@ -56,9 +58,7 @@ final class ManifestWriter {
                                 "no kind " + kind + " is served in \"" + apiVersion + "\""));
     }
 
-    /**
- * Returns the object as it would be stored. May modify {@code object}.
- */
+    /** Returns the object as it would be stored. May modify {@code object}. */
     Document dryRun(ObjectNode object, UserIdentity caller) {
         ResourceRequest resourceRequest = applyRequest(object, caller, FIELD_MANAGER, true);
         // Authorize first, so that the error does not reveal whether the object exists.
@@ -69,9 +69,10 @@ final class ManifestWriter {
     }
 
     /**
- * Checks an RBAC permission.
- * @throws RpcException if the caller lacks it
- */
+     * Checks an RBAC permission.
+     *
+     * @throws RpcException if the caller lacks it
+     */
     void authorize(UserIdentity caller, AccessRequest accessRequest) {
         try {
             rbacAuthorizer.require(caller, accessRequest);
@@ -81,19 +82,22 @@ final class ManifestWriter {
     }
 
     /**
- * Checks an RBAC verb on one object. Call this before revealing anything about the object, including its existence.
- */
+     * Checks an RBAC verb on one object. Call this before revealing anything about the object,
+     * including its existence.
+     */
     void authorize(UserIdentity caller, String verb, ResourceKey key) {
-        authorize(caller, AccessRequest.Resource.of(verb, key.type(), key.namespace()).withName(key.name()));
+        authorize(
+                caller,
+                AccessRequest.Resource.of(verb, key.type(), key.namespace()).withName(key.name()));
     }
 
-/**
- * Executes and audits a Kubernetes API request, and returns the response body.
- */
+    /** Executes and audits a Kubernetes API request, and returns the response body. */
     Document execute(ResourceRequest resourceRequest) {
         return translateErrors(() ->
                 Document.parse(
-                        GrpcWriteAudit.executeAndLog(resourceRequest, () -> (ApiResponse.Buffered) verbs.handle(resourceRequest))
+                        GrpcWriteAudit.executeAndLog(
+                                        resourceRequest,
+                                        () -> (ApiResponse.Buffered) verbs.handle(resourceRequest))
                                 .body()));
     }
 
@@ -109,18 +113,21 @@ final class ManifestWriter {
         return new RpcException(reasonFor(e.status().code()), e.status().message());
     }
 
-    /**
- * Builds a forced server-side apply request for the object.
- */
-    ResourceRequest applyRequest(ObjectNode object, UserIdentity caller, String fieldManager, boolean dryRun) {
-        ServedKind kind = resolveKind(object.path("apiVersion").asText(), object.path("kind").asText());
+    /** Builds a forced server-side apply request for the object. */
+    ResourceRequest applyRequest(
+            ObjectNode object, UserIdentity caller, String fieldManager, boolean dryRun) {
+        ServedKind kind =
+                resolveKind(object.path("apiVersion").asText(), object.path("kind").asText());
         String name = object.path("metadata").path("name").asText();
-        Namespace manifestNamespace = Namespace.of(object.path("metadata").path("namespace").asText());
+        Namespace manifestNamespace =
+                Namespace.of(object.path("metadata").path("namespace").asText());
         if (name.isEmpty()) {
             throw new RpcException(RpcException.Reason.INVALID, "metadata.name is missing");
         }
         Namespace namespace =
-                !kind.namespaced() ? Namespace.NONE : manifestNamespace.isNone() ? DEFAULT_NAMESPACE : manifestNamespace;
+                !kind.namespaced()
+                        ? Namespace.NONE
+                        : manifestNamespace.isNone() ? DEFAULT_NAMESPACE : manifestNamespace;
         Map<String, List<String>> query =
                 dryRun
                         ? Map.of(
@@ -154,9 +161,10 @@ final class ManifestWriter {
     }
 
     /**
- * Parses a YAML or JSON manifest.
- * @throws RpcException if it is not exactly one object
- */
+     * Parses a YAML or JSON manifest.
+     *
+     * @throws RpcException if it is not exactly one object
+     */
     static ObjectNode parse(String manifest) {
         try {
             return RequestBodyParser.parseYamlObject(manifest.getBytes(StandardCharsets.UTF_8));

@@ -17,17 +17,19 @@ final class NodeProtos {
     private NodeProtos() {}
 
     /**
- * Parses a node name.
- * @throws RpcException if the name is invalid
- */
+     * Parses a node name.
+     *
+     * @throws RpcException if the name is invalid
+     */
     static NodeName parseName(String text) {
         return validated(() -> new NodeName(text));
     }
 
     /**
- * Returns the address of the node to add.
- * @throws RpcException if the name, host or port is missing or invalid
- */
+     * Returns the address of the node to add.
+     *
+     * @throws RpcException if the name, host or port is missing or invalid
+     */
     static NodeAddress parseAddress(AddNodeRequest request) {
         NodeName name = parseName(request.getName());
         return validated(() -> new NodeAddress(name, request.getHost(), request.getPort()));

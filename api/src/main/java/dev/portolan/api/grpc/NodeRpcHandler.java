@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The gRPC {@code NodeService}, which lists control nodes, changes membership and transfers leadership. Every call requires {@code system:masters}, because a membership change can take down the control cluster.
+ * The gRPC {@code NodeService}, which lists control nodes, changes membership and transfers
+ * leadership. Every call requires {@code system:masters}, because a membership change can take down
+ * the control cluster.
  */
 final class NodeRpcHandler implements Service {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRpcHandler.class);
@@ -56,7 +58,8 @@ final class NodeRpcHandler implements Service {
         server.callHandler(
                 NodeServiceGrpcService.ListNodes,
                 call -> callExecutor.unary(call, (request, identity) -> list(identity)));
-        server.callHandler(NodeServiceGrpcService.AddNode, call -> callExecutor.unary(call, this::add));
+        server.callHandler(
+                NodeServiceGrpcService.AddNode, call -> callExecutor.unary(call, this::add));
         server.callHandler(
                 NodeServiceGrpcService.RemoveNode, call -> callExecutor.unary(call, this::remove));
         server.callHandler(
@@ -90,7 +93,10 @@ final class NodeRpcHandler implements Service {
             TransferLeadershipRequest request, UserIdentity caller) {
         Optional<String> target = Optional.of(request.getTo()).filter(name -> !name.isEmpty());
         NodeName leader =
-                applyChange("transfer", caller, () -> cluster.transferLeadership(target.map(NodeProtos::parseName)));
+                applyChange(
+                        "transfer",
+                        caller,
+                        () -> cluster.transferLeadership(target.map(NodeProtos::parseName)));
         return TransferLeadershipResponse.newBuilder().setLeader(leader.value()).build();
     }
 
@@ -106,7 +112,8 @@ final class NodeRpcHandler implements Service {
         }
     }
 
-    private static NodeName applyChange(String operation, UserIdentity caller, Supplier<Outcome> change) {
+    private static NodeName applyChange(
+            String operation, UserIdentity caller, Supplier<Outcome> change) {
         requireAdministrator(caller, "change");
         return switch (change.get()) {
             case Done done -> {

@@ -13,12 +13,12 @@ import dev.portolan.api.grpc.v1.WorkloadReference;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.WhatIf;
-import dev.portolan.model.rebalance.ReplicaMove;
-import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.rebalance.ObjectiveValue;
+import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.workload.WorkloadRef;
@@ -34,9 +34,10 @@ final class PlacementProtos {
     private PlacementProtos() {}
 
     /**
- * Converts a workload reference to the model.
- * @throws RpcException if the kind or name is missing
- */
+     * Converts a workload reference to the model.
+     *
+     * @throws RpcException if the kind or name is missing
+     */
     static WorkloadRef convertReference(WorkloadReference message) {
         if (message.getKind().isEmpty() || message.getName().isEmpty()) {
             throw new RpcException(
@@ -51,9 +52,10 @@ final class PlacementProtos {
     }
 
     /**
- * Parses a cluster name.
- * @throws RpcException if the name is invalid
- */
+     * Parses a cluster name.
+     *
+     * @throws RpcException if the name is invalid
+     */
     static ClusterName clusterName(String name) {
         try {
             return new ClusterName(name);
@@ -78,9 +80,10 @@ final class PlacementProtos {
     }
 
     /**
- * Converts a plan.
- * @param verdicts the subset of the plan's verdicts to include
- */
+     * Converts a plan.
+     *
+     * @param verdicts the subset of the plan's verdicts to include
+     */
     static PlacementDecision toDecision(Plan plan, List<PlacementVerdict> verdicts) {
         PlacementDecision.Builder decision =
                 PlacementDecision.newBuilder()
@@ -119,9 +122,10 @@ final class PlacementProtos {
     }
 
     /**
- * Converts a what-if hypothesis to the model.
- * @throws RpcException if a required field is missing
- */
+     * Converts a what-if hypothesis to the model.
+     *
+     * @throws RpcException if a required field is missing
+     */
     static WhatIf.Hypothesis toHypothesis(
             Supposition message,
             Function<String, Document> parser,
@@ -138,13 +142,15 @@ final class PlacementProtos {
             case APPLIED_MANIFEST -> dryRunApply.apply(message.getAppliedManifest());
             case WHAT_NOT_SET ->
                     throw new RpcException(
-                            RpcException.Reason.INVALID, "a supposition is empty; set one of its fields");
+                            RpcException.Reason.INVALID,
+                            "a supposition is empty; set one of its fields");
         };
     }
 
     /**
- * Converts the what-if result for one workload. If its placement would not change, only the workload reference is set.
- */
+     * Converts the what-if result for one workload. If its placement would not change, only the
+     * workload reference is set.
+     */
     static PlacementDecision toDecision(WorkloadRef workload, Optional<WhatIf.Change> change) {
         PlacementDecision.Builder decision =
                 PlacementDecision.newBuilder().setWorkload(convertReference(workload));

@@ -24,7 +24,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads, watches and waits for the Placement objects that the scheduler writes. Performs no authorization. Thread-safe.
+ * Reads, watches and waits for the Placement objects that the scheduler writes. Performs no
+ * authorization. Thread-safe.
  */
 final class PlacementReader {
     private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(5);
@@ -35,25 +36,26 @@ final class PlacementReader {
         this.store = store;
     }
 
-    /**
- * Returns the current placement, using a linearizable read.
- */
+    /** Returns the current placement, using a linearizable read. */
     Optional<Placement> current(ResourceKey key) {
-        return store.get(key, ReadConsistency.LINEARIZABLE).map(found -> Placement.read(found.content()));
+        return store.get(key, ReadConsistency.LINEARIZABLE)
+                .map(found -> Placement.read(found.content()));
     }
 
     /**
- * Returns a workload's current placement.
- * @throws RpcException if it has none
- */
+     * Returns a workload's current placement.
+     *
+     * @throws RpcException if it has none
+     */
     Placement find(WorkloadRef workload) {
         return current(Placement.key(workload)).orElseThrow(() -> notPlaced(workload, ""));
     }
 
     /**
- * Returns a workload's placement at a past revision.
- * @throws RpcException if it had none
- */
+     * Returns a workload's placement at a past revision.
+     *
+     * @throws RpcException if it had none
+     */
     Placement find(WorkloadRef workload, Revision revision) {
         ResourceKey key = Placement.key(workload);
         return store.listAt(ResourceType.PLACEMENTS, key.namespace(), revision).items().stream()
@@ -74,9 +76,11 @@ final class PlacementReader {
     }
 
     /**
- * Waits for a decision based on the given workload revision or a later one. On timeout, returns the existing placement, because the scheduler does not rewrite an unchanged decision.
- * @throws RpcException if there is still no placement
- */
+     * Waits for a decision based on the given workload revision or a later one. On timeout, returns
+     * the existing placement, because the scheduler does not rewrite an unchanged decision.
+     *
+     * @throws RpcException if there is still no placement
+     */
     Placement awaitDecision(ResourceKey key, Revision workloadRevision) {
         CountDownLatch decided = new CountDownLatch(1);
         Watcher watcher =
@@ -111,9 +115,11 @@ final class PlacementReader {
     }
 
     /**
- * Subscribes to placement decisions.
- * @param afterRevision the revision to resume after; empty to receive the current placements first
- */
+     * Subscribes to placement decisions.
+     *
+     * @param afterRevision the revision to resume after; empty to receive the current placements
+     *     first
+     */
     Subscription watch(Namespace namespace, Optional<Revision> afterRevision, Watcher watcher) {
         Revision start = afterRevision.orElseGet(() -> sendCurrent(namespace, watcher));
         return store.watch(
@@ -121,10 +127,12 @@ final class PlacementReader {
     }
 
     /**
- * Sends the current placements and returns their revision. Only the last event carries that revision; otherwise a client that resumed after an earlier event would miss the rest.
- */
+     * Sends the current placements and returns their revision. Only the last event carries that
+     * revision; otherwise a client that resumed after an earlier event would miss the rest.
+     */
     private Revision sendCurrent(Namespace namespace, Watcher watcher) {
-        ResourceList list = store.list(ResourceType.PLACEMENTS, namespace, ReadConsistency.LINEARIZABLE);
+        ResourceList list =
+                store.list(ResourceType.PLACEMENTS, namespace, ReadConsistency.LINEARIZABLE);
         for (int i = 0; i < list.items().size(); i++) {
             boolean last = i == list.items().size() - 1;
             watcher.onDecision(
@@ -133,9 +141,7 @@ final class PlacementReader {
         return list.revision();
     }
 
-    /**
- * Forwards changed decisions and drops status updates from member clusters.
- */
+    /** Forwards changed decisions and drops status updates from member clusters. */
     private record DecisionFilter(Watcher watcher) implements WatchListener {
         @Override
         public void onEvents(List<WatchEvent> events) {

@@ -29,14 +29,16 @@ import io.vertx.grpc.server.Service;
 import java.util.Optional;
 
 /**
- * The gRPC {@code PlacementService}. Binds each method to {@link PlacementOperations} and converts the messages.
+ * The gRPC {@code PlacementService}. Binds each method to {@link PlacementOperations} and converts
+ * the messages.
  */
 final class PlacementRpcHandler implements Service {
     private final Vertx vertx;
     private final PlacementOperations operations;
     private final GrpcCallExecutor callExecutor;
 
-    PlacementRpcHandler(Vertx vertx, PlacementOperations operations, GrpcCallExecutor callExecutor) {
+    PlacementRpcHandler(
+            Vertx vertx, PlacementOperations operations, GrpcCallExecutor callExecutor) {
         this.vertx = vertx;
         this.operations = operations;
         this.callExecutor = callExecutor;
@@ -57,16 +59,20 @@ final class PlacementRpcHandler implements Service {
         server.callHandler(
                 PlacementServiceGrpcService.Place, call -> callExecutor.unary(call, this::place));
         server.callHandler(
-                PlacementServiceGrpcService.Explain, call -> callExecutor.unary(call, this::explain));
+                PlacementServiceGrpcService.Explain,
+                call -> callExecutor.unary(call, this::explain));
         server.callHandler(
-                PlacementServiceGrpcService.WhatIf, call -> callExecutor.unary(call, operations::whatIf));
+                PlacementServiceGrpcService.WhatIf,
+                call -> callExecutor.unary(call, operations::whatIf));
         server.callHandler(
                 PlacementServiceGrpcService.PlaceBatch,
                 call -> callExecutor.unary(call, operations::placeBatch));
         server.callHandler(
-                PlacementServiceGrpcService.Reserve, call -> callExecutor.unary(call, operations::reserve));
+                PlacementServiceGrpcService.Reserve,
+                call -> callExecutor.unary(call, operations::reserve));
         server.callHandler(
-                PlacementServiceGrpcService.Release, call -> callExecutor.unary(call, operations::release));
+                PlacementServiceGrpcService.Release,
+                call -> callExecutor.unary(call, operations::release));
         server.callHandler(
                 PlacementServiceGrpcService.Rebalance,
                 call -> callExecutor.unary(call, operations::rebalance));
@@ -89,15 +95,15 @@ final class PlacementRpcHandler implements Service {
                                                     request.getAllOrNothing(),
                                                     identity));
                     case WORKLOAD -> {
-                        WorkloadRef workload = PlacementProtos.convertReference(request.getWorkload());
+                        WorkloadRef workload =
+                                PlacementProtos.convertReference(request.getWorkload());
                         yield request.getDryRun()
                                 ? dryRunDecision(request, operations.preview(workload, identity))
                                 : PlacementProtos.toDecision(operations.find(workload, identity));
                     }
                     case WHAT_NOT_SET ->
                             throw new RpcException(
-                                    RpcException.Reason.INVALID,
-                                    "set either manifest or workload");
+                                    RpcException.Reason.INVALID, "set either manifest or workload");
                 };
         return PlaceResponse.newBuilder()
                 .setDecision(decision)
@@ -125,13 +131,19 @@ final class PlacementRpcHandler implements Service {
                 ExplainResponse.newBuilder()
                         .setDecision(PlacementProtos.toDecision(placement))
                         .setExpired(explanation.expired());
-        placement.status().history().forEach(past -> response.addHistory(PlacementProtos.toPastDecision(past)));
+        placement
+                .status()
+                .history()
+                .forEach(past -> response.addHistory(PlacementProtos.toPastDecision(past)));
         return response.build();
     }
 
     private DrainResponse drain(DrainRequest request, UserIdentity identity) {
         Revision revision =
-                operations.drain(PlacementProtos.clusterName(request.getCluster()), request.getUndo(), identity);
+                operations.drain(
+                        PlacementProtos.clusterName(request.getCluster()),
+                        request.getUndo(),
+                        identity);
         return DrainResponse.newBuilder().setRevision(revision.value()).build();
     }
 

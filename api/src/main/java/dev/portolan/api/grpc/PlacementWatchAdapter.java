@@ -5,9 +5,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Revision;
 
-/**
- * Forwards placement decisions to the response stream of one {@code WatchPlacements} call.
- */
+/** Forwards placement decisions to the response stream of one {@code WatchPlacements} call. */
 final class PlacementWatchAdapter implements PlacementOperations.Watcher {
     private final GrpcWatchStream<WatchPlacementsResponse> responses;
 

@@ -36,14 +36,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The gRPC {@code ReplicaService}. Streams a snapshot of the requested resource types followed by every change, so that a client such as a DNS resolver can keep a local copy.
+ * The gRPC {@code ReplicaService}. Streams a snapshot of the requested resource types followed by
+ * every change, so that a client such as a DNS resolver can keep a local copy.
  */
 final class ReplicaRpcHandler implements Service {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
-    /**
- * Keeps batches below the gRPC message size limit.
- */
+    /** Keeps batches below the gRPC message size limit. */
     private static final int MAX_BATCH_BYTES = 128 * 1024;
 
     private final Vertx vertx;
@@ -79,28 +78,36 @@ final class ReplicaRpcHandler implements Service {
 
         call.handler(request ->
                 callExecutor.watch(
-                        context, call, identity, responses -> follow(request, identity, responses)));
+                        context,
+                        call,
+                        identity,
+                        responses -> follow(request, identity, responses)));
     }
 
     private void follow(
-            FollowRequest request, UserIdentity identity, GrpcWatchStream<FollowResponse> responses) {
+            FollowRequest request,
+            UserIdentity identity,
+            GrpcWatchStream<FollowResponse> responses) {
         List<ResourceType> types =
                 request.getTypesList().stream()
                         .map(type -> new ResourceType(type.getGroup(), type.getPlural()))
                         .distinct()
                         .toList();
         if (types.isEmpty()) {
-            throw new RpcException(RpcException.Reason.INVALID, "types must name at least one resource type");
+            throw new RpcException(
+                    RpcException.Reason.INVALID, "types must name at least one resource type");
         }
         for (ResourceType type : types) {
             try {
-                rbacAuthorizer.require(identity, AccessRequest.Resource.of("watch", type, Namespace.NONE));
+                rbacAuthorizer.require(
+                        identity, AccessRequest.Resource.of("watch", type, Namespace.NONE));
             } catch (ApiException e) {
                 throw new RpcException(RpcException.Reason.FORBIDDEN, e.status().message());
             }
         }
         ChangeBatcher batcher = new ChangeBatcher(responses);
-        Revision snapshotRevision = store.list(types.getFirst(), Namespace.NONE, ReadConsistency.LOCAL).revision();
+        Revision snapshotRevision =
+                store.list(types.getFirst(), Namespace.NONE, ReadConsistency.LOCAL).revision();
         for (ResourceType type : types) {
             store.listAt(type, Namespace.NONE, snapshotRevision).items().forEach(batcher::add);
         }
@@ -118,9 +125,7 @@ final class ReplicaRpcHandler implements Service {
                 });
     }
 
-    /**
- * Groups object changes into responses of bounded size.
- */
+    /** Groups object changes into responses of bounded size. */
     private static final class ChangeBatcher implements WatchListener {
         private final GrpcWatchStream<FollowResponse> responses;
         private final List<ObjectChange> pending = new ArrayList<>();
@@ -156,9 +161,7 @@ final class ReplicaRpcHandler implements Service {
                             .build());
         }
 
-        /**
- * Sends the pending changes and marks the stream as complete up to {@code revision}.
- */
+        /** Sends the pending changes and marks the stream as complete up to {@code revision}. */
         void flush(Revision revision) {
             sendBatch(revision);
             sentRevision.set(revision.value());

@@ -8,8 +8,8 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
-import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.Rebalance;
+import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.RebalancePreview;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -22,28 +22,29 @@ import dev.portolan.model.resource.Revision;
 import java.util.Optional;
 
 /**
- * The Drain and Rebalance calls, which move placed workloads on request. Both only write an object; the leader's controllers carry out the moves. Thread-safe.
+ * The Drain and Rebalance calls, which move placed workloads on request. Both only write an object;
+ * the leader's controllers carry out the moves. Thread-safe.
  */
 final class ReschedulingOperations {
-    /**
- * The server-side apply field manager that owns only the drain taint.
- */
+    /** The server-side apply field manager that owns only the drain taint. */
     private static final String DRAIN_FIELD_MANAGER = "portolan-drain";
 
     private final ResourceStore store;
     private final RebalancePreview rebalancePreview;
     private final ManifestWriter manifestWriter;
 
-    ReschedulingOperations(ResourceStore store, RebalancePreview rebalancePreview, ManifestWriter manifestWriter) {
+    ReschedulingOperations(
+            ResourceStore store, RebalancePreview rebalancePreview, ManifestWriter manifestWriter) {
         this.store = store;
         this.rebalancePreview = rebalancePreview;
         this.manifestWriter = manifestWriter;
     }
 
     /**
- * Adds the drain taint to a member cluster, or removes it if {@code undo} is set.
- * @return the revision from which scheduling takes the change into account
- */
+     * Adds the drain taint to a member cluster, or removes it if {@code undo} is set.
+     *
+     * @return the revision from which scheduling takes the change into account
+     */
     Revision drain(ClusterName cluster, boolean undo, UserIdentity caller) {
         ResourceKey key = MemberCluster.key(cluster);
         manifestWriter.authorize(caller, "patch", key);
@@ -67,22 +68,24 @@ final class ReschedulingOperations {
                     .add(Json.tree(new Taint(Taint.DRAINED, "", Taint.Effect.NoExecute)));
         }
         // For an undo, server-side apply removes the taint because its field manager now omits it.
-        Document applied = manifestWriter.execute(manifestWriter.applyRequest(object, caller, DRAIN_FIELD_MANAGER, false));
+        Document applied =
+                manifestWriter.execute(
+                        manifestWriter.applyRequest(object, caller, DRAIN_FIELD_MANAGER, false));
         return Revision.parse(applied.text("metadata", "resourceVersion"));
     }
 
     /**
- * Returns the proposed moves without writing. The user must already be authorized to list all placements.
- */
+     * Returns the proposed moves without writing. The user must already be authorized to list all
+     * placements.
+     */
     RebalanceResponse propose(RebalanceRequest request) {
         Rebalance.Spec spec =
                 new Rebalance.Spec(request.getReplicas(), request.getWaves(), Optional.empty());
-        return PlacementProtos.toRebalanceResponse(rebalancePreview.propose(new RebalanceBudget(spec.replicas(), spec.waves())));
+        return PlacementProtos.toRebalanceResponse(
+                rebalancePreview.propose(new RebalanceBudget(spec.replicas(), spec.waves())));
     }
 
-    /**
- * Creates a Rebalance object and returns its name.
- */
+    /** Creates a Rebalance object and returns its name. */
     RebalanceResponse rebalance(RebalanceRequest request, UserIdentity caller) {
         ObjectNode object = newObject(Rebalance.KIND, "by-hand-" + store.revision());
         ObjectNode spec = object.putObject("spec");
@@ -92,7 +95,10 @@ final class ReschedulingOperations {
         if (request.getWaves() > 0) {
             spec.put("waves", request.getWaves());
         }
-        Document created = manifestWriter.execute(manifestWriter.applyRequest(object, caller, ManifestWriter.FIELD_MANAGER, false));
+        Document created =
+                manifestWriter.execute(
+                        manifestWriter.applyRequest(
+                                object, caller, ManifestWriter.FIELD_MANAGER, false));
         return RebalanceResponse.newBuilder().setName(created.name()).build();
     }
 

@@ -25,7 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The Reserve and Release calls. A reservation is a stored workload with an expiry annotation: it holds capacity but does not run. Thread-safe.
+ * The Reserve and Release calls. A reservation is a stored workload with an expiry annotation: it
+ * holds capacity but does not run. Thread-safe.
  */
 final class ReservationOperations {
     private static final long DEFAULT_DURATION_SECONDS = 300;
@@ -42,9 +43,7 @@ final class ReservationOperations {
         this.manifestWriter = manifestWriter;
     }
 
-    /**
- * Applies and places a manifest; see {@link PlacementOperations#place}.
- */
+    /** Applies and places a manifest; see {@link PlacementOperations#place}. */
     interface Placer {
         Placement place(String manifest, boolean allOrNothing, UserIdentity caller);
     }
@@ -56,19 +55,23 @@ final class ReservationOperations {
                     RpcException.Reason.INVALID, "a reservation can last at most one day");
         }
         ObjectNode object = ManifestWriter.parse(request.getManifest());
-        ResourceRequest applyRequest = manifestWriter.applyRequest(object, caller, ManifestWriter.FIELD_MANAGER, true);
+        ResourceRequest applyRequest =
+                manifestWriter.applyRequest(object, caller, ManifestWriter.FIELD_MANAGER, true);
         manifestWriter.authorize(caller, "patch", applyRequest.key());
         if (store.get(applyRequest.key(), ReadConsistency.LINEARIZABLE)
                 .filter(existing -> ReservationAnnotation.expiry(existing.content()).isEmpty())
                 .isPresent()) {
-            throw new RpcException(RpcException.Reason.CONFLICT, applyRequest.key() + " already exists and is not a reservation");
+            throw new RpcException(
+                    RpcException.Reason.CONFLICT,
+                    applyRequest.key() + " already exists and is not a reservation");
         }
         Instant expiresAt = clock.instant().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
         object.withObject("/metadata")
                 .withObject("/annotations")
                 .put(ReservationAnnotation.UNTIL_ANNOTATION, expiresAt.toString());
         return ReserveResponse.newBuilder()
-                .setDecision(PlacementProtos.toDecision(placer.place(object.toString(), true, caller)))
+                .setDecision(
+                        PlacementProtos.toDecision(placer.place(object.toString(), true, caller)))
                 .setUntilMillis(expiresAt.toEpochMilli())
                 .build();
     }
@@ -79,7 +82,8 @@ final class ReservationOperations {
         ResourceKey key = new ResourceKey(kind.type(), workload.namespace(), workload.name());
         manifestWriter.authorize(caller, "delete", key);
         Optional<StoredObject> stored = store.get(key, ReadConsistency.LINEARIZABLE);
-        if (stored.filter(object -> ReservationAnnotation.expiry(object.content()).isPresent()).isEmpty()) {
+        if (stored.filter(object -> ReservationAnnotation.expiry(object.content()).isPresent())
+                .isEmpty()) {
             throw new RpcException(
                     RpcException.Reason.NOT_FOUND, "there is no reservation for " + key);
         }

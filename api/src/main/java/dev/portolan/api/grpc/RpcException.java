@@ -1,48 +1,31 @@
 package dev.portolan.api.grpc;
 
 /**
- * Thrown to reject a gRPC call. The message is sent to the client, and the reason determines the status code.
+ * Thrown to reject a gRPC call. The message is sent to the client, and the reason determines the
+ * status code.
  */
 public final class RpcException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /**
- * The category of the error. {@link GrpcStatusMapper} maps it to a gRPC status code.
- */
+    /** The category of the error. {@link GrpcStatusMapper} maps it to a gRPC status code. */
     public enum Reason {
-        /**
- * The request is malformed, or fails validation or admission.
- */
+        /** The request is malformed, or fails validation or admission. */
         INVALID,
-        /**
- * The object does not exist.
- */
+        /** The object does not exist. */
         NOT_FOUND,
-        /**
- * The object already exists.
- */
+        /** The object already exists. */
         EXISTS,
         /** No policy selects the object. */
         NOT_SELECTED,
-        /**
- * The caller lacks a required permission.
- */
+        /** The caller lacks a required permission. */
         FORBIDDEN,
-        /**
- * The request conflicts with the current state or a concurrent change.
- */
+        /** The request conflicts with the current state or a concurrent change. */
         CONFLICT,
-        /**
- * The membership change would endanger the control cluster.
- */
+        /** The membership change would endanger the control cluster. */
         UNSAFE,
-        /**
- * The scheduler did not decide in time. The request may still take effect.
- */
+        /** The scheduler did not decide in time. The request may still take effect. */
         UNDECIDED,
-        /**
- * The client reads too slowly, or too many calls are in flight.
- */
+        /** The client reads too slowly, or too many calls are in flight. */
         OVERLOADED
     }
 

@@ -20,8 +20,8 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlacementExplainer;
+import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.WhatIf;
 import dev.portolan.model.rebalance.RebalancePreview;
@@ -40,7 +40,9 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * The production implementation of {@link PlacementOperations}. Reads placements from the store and asks the scheduler for dry runs. Manifests are written by server-side apply as the field manager {@value ManifestWriter#FIELD_MANAGER}, so they pass the same checks as with kubectl.
+ * The production implementation of {@link PlacementOperations}. Reads placements from the store and
+ * asks the scheduler for dry runs. Manifests are written by server-side apply as the field manager
+ * {@value ManifestWriter#FIELD_MANAGER}, so they pass the same checks as with kubectl.
  */
 public final class StoreBackedPlacementOperations implements PlacementOperations {
     private static final int MAX_BATCH_SIZE = 500;
@@ -99,7 +101,9 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
             throw new UnplacedReplicasException(planned);
         }
         Document stored =
-                manifestWriter.execute(manifestWriter.applyRequest(object, caller, ManifestWriter.FIELD_MANAGER, false));
+                manifestWriter.execute(
+                        manifestWriter.applyRequest(
+                                object, caller, ManifestWriter.FIELD_MANAGER, false));
         ResourceKey key = Placement.key(planned.workload().ref());
         return placementReader
                 .current(key)
@@ -114,7 +118,8 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
         requireBatchSize(request.getManifestsCount(), "manifests");
         // Authorization is per manifest, so an empty batch would run without any check.
         if (request.getManifestsCount() == 0) {
-            throw new RpcException(RpcException.Reason.INVALID, "manifests must contain at least one entry");
+            throw new RpcException(
+                    RpcException.Reason.INVALID, "manifests must contain at least one entry");
         }
         if (request.getDryRun()) {
             return whatIfOperations.simulate(request, caller);
@@ -133,7 +138,8 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
         PlaceBatchResponse.Builder response = PlaceBatchResponse.newBuilder().setCommitted(true);
         request.getManifestsList()
                 .forEach(manifest ->
-                        response.addDecisions(PlacementProtos.toDecision(place(manifest, false, caller))));
+                        response.addDecisions(
+                                PlacementProtos.toDecision(place(manifest, false, caller))));
         return response.build();
     }
 
@@ -154,16 +160,20 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
     }
 
     private void authorizeRead(String verb, Namespace namespace, UserIdentity caller) {
-        manifestWriter.authorize(caller, AccessRequest.Resource.of(verb, ResourceType.PLACEMENTS, namespace));
+        manifestWriter.authorize(
+                caller, AccessRequest.Resource.of(verb, ResourceType.PLACEMENTS, namespace));
     }
 
     @Override
-    public Explanation explain(WorkloadRef workload, Optional<Revision> atRevision, UserIdentity caller) {
+    public Explanation explain(
+            WorkloadRef workload, Optional<Revision> atRevision, UserIdentity caller) {
         authorizeRead("get", workload.namespace(), caller);
         Placement placement =
-                atRevision.map(revision -> placementReader.find(workload, revision))
+                atRevision
+                        .map(revision -> placementReader.find(workload, revision))
                         .orElseGet(() -> placementReader.find(workload));
-        return explainer.explain(placement)
+        return explainer
+                .explain(placement)
                 .map(plan ->
                         new Explanation(
                                 new Placement(
@@ -198,7 +208,10 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
 
     @Override
     public Subscription watch(
-            Namespace namespace, Optional<Revision> afterRevision, Watcher watcher, UserIdentity caller) {
+            Namespace namespace,
+            Optional<Revision> afterRevision,
+            Watcher watcher,
+            UserIdentity caller) {
         authorizeRead("watch", namespace, caller);
         return placementReader.watch(namespace, afterRevision, watcher);
     }

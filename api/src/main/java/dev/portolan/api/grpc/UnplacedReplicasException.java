@@ -2,9 +2,7 @@ package dev.portolan.api.grpc;
 
 import dev.portolan.model.placement.Plan;
 
-/**
- * Thrown when an all-or-nothing request cannot place every replica. Nothing has been stored.
- */
+/** Thrown when an all-or-nothing request cannot place every replica. Nothing has been stored. */
 public final class UnplacedReplicasException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -21,9 +19,7 @@ public final class UnplacedReplicasException extends RuntimeException {
         this.plan = plan;
     }
 
-    /**
- * Returns the partial plan, with a verdict for every cluster.
- */
+    /** Returns the partial plan, with a verdict for every cluster. */
     Plan plan() {
         return plan;
     }

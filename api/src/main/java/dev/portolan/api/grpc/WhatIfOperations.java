@@ -14,7 +14,8 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.util.List;
 
 /**
- * The WhatIf call and the dry run of PlaceBatch, which simulate scheduling without writing. Manifests pass the same checks as a real write. Thread-safe.
+ * The WhatIf call and the dry run of PlaceBatch, which simulate scheduling without writing.
+ * Manifests pass the same checks as a real write. Thread-safe.
  */
 final class WhatIfOperations {
     private final WhatIf whatIf;
@@ -26,8 +27,9 @@ final class WhatIfOperations {
     }
 
     /**
- * Returns the placements that would change. The user must already be authorized to list all placements.
- */
+     * Returns the placements that would change. The user must already be authorized to list all
+     * placements.
+     */
     WhatIfResponse simulate(WhatIfRequest request, UserIdentity caller) {
         try {
             WhatIf.Outcome outcome =
@@ -42,7 +44,8 @@ final class WhatIfOperations {
                                                     manifest -> dryRunApply(manifest, caller)))
                                     .toList());
             return WhatIfResponse.newBuilder()
-                    .addAllChanges(outcome.changes().stream().map(PlacementProtos::toChange).toList())
+                    .addAllChanges(
+                            outcome.changes().stream().map(PlacementProtos::toChange).toList())
                     .setBasedOn(outcome.basedOn().value())
                     .build();
         } catch (IllegalArgumentException | DocumentException e) {
@@ -50,9 +53,7 @@ final class WhatIfOperations {
         }
     }
 
-    /**
- * Returns the placements that the manifests of a batch would get if applied together.
- */
+    /** Returns the placements that the manifests of a batch would get if applied together. */
     PlaceBatchResponse simulate(PlaceBatchRequest request, UserIdentity caller) {
         List<WhatIf.ObjectApplied> objects =
                 request.getManifestsList().stream()
@@ -79,8 +80,10 @@ final class WhatIfOperations {
 
     private WhatIf.ObjectApplied dryRunApply(String manifest, UserIdentity caller) {
         ResourceRequest resourceRequest =
-                manifestWriter.applyRequest(ManifestWriter.parse(manifest), caller, ManifestWriter.FIELD_MANAGER, true);
+                manifestWriter.applyRequest(
+                        ManifestWriter.parse(manifest), caller, ManifestWriter.FIELD_MANAGER, true);
         return new WhatIf.ObjectApplied(
-                resourceRequest.key(), manifestWriter.dryRun(ManifestWriter.parse(manifest), caller));
+                resourceRequest.key(),
+                manifestWriter.dryRun(ManifestWriter.parse(manifest), caller));
     }
 }

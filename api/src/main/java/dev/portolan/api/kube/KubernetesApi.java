@@ -3,16 +3,16 @@ package dev.portolan.api.kube;
 import dev.portolan.api.access.Impersonation;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.kube.discovery.ApiDiscoveryHandler;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.NonResourceRoute;
 import dev.portolan.api.kube.protocol.RequestPath;
 import dev.portolan.api.kube.review.AccessReviewHandler;
-import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.verb.ResourceRequest;
+import dev.portolan.api.kube.verb.VerbDispatcher;
 import dev.portolan.api.kube.watch.WatchHandler;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
@@ -34,20 +34,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The router of the Kubernetes API: it applies impersonation and passes each request to the handler for its path.
- * 
+ * The router of the Kubernetes API: it applies impersonation and passes each request to the handler
+ * for its path.
+ *
  * <p>Thread-safe. Calls block, so make them on virtual threads.
  */
 public final class KubernetesApi {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesApi.class);
 
-    /**
- * Paths that need no authentication.
- */
+    /** Paths that need no authentication. */
     private static final Set<String> ANONYMOUS_PATHS =
             Set.of("/version", "/healthz", "/livez", "/readyz");
 
-    private static final ResourceKey READINESS_PROBE_KEY = ResourceKey.of(ResourceType.NAMESPACES, "default");
+    private static final ResourceKey READINESS_PROBE_KEY =
+            ResourceKey.of(ResourceType.NAMESPACES, "default");
 
     private final KindRegistry kinds;
     private final ResourceStore store;
@@ -59,9 +59,10 @@ public final class KubernetesApi {
     private final AccessReviewHandler accessReviewHandler;
 
     /**
- * Creates the router.
- * @param routes additional paths outside the Kubernetes API
- */
+     * Creates the router.
+     *
+     * @param routes additional paths outside the Kubernetes API
+     */
     public KubernetesApi(
             KindRegistry kinds,
             ResourceStore store,
@@ -79,22 +80,22 @@ public final class KubernetesApi {
         this.routes =
                 routes.stream()
                         .sorted(
-                                Comparator.comparingInt((NonResourceRoute route) -> route.prefix().length())
+                                Comparator.comparingInt(
+                                                (NonResourceRoute route) -> route.prefix().length())
                                         .reversed())
                         .toList();
     }
 
-    /**
- * Handles a request. Errors are returned as Status responses, not thrown.
- */
+    /** Handles a request. Errors are returned as Status responses, not thrown. */
     public ApiResponse handle(ApiRequest request) {
         return handle(request, Optional.empty());
     }
 
     /**
- * Handles a request that may impersonate another user.
- * @param impersonated the identity from the {@code Impersonate-*} headers, if any
- */
+     * Handles a request that may impersonate another user.
+     *
+     * @param impersonated the identity from the {@code Impersonate-*} headers, if any
+     */
     public ApiResponse handle(ApiRequest request, Optional<UserIdentity> impersonated) {
         try {
             if (impersonated.isEmpty()) {
@@ -122,7 +123,8 @@ public final class KubernetesApi {
             if (path.startsWith(route.prefix())) {
                 rbacAuthorizer.require(
                         request.caller(),
-                        new AccessRequest.NonResource(request.method().toLowerCase(Locale.ROOT), path));
+                        new AccessRequest.NonResource(
+                                request.method().toLowerCase(Locale.ROOT), path));
                 return route.handler().handle(request);
             }
         }
@@ -147,7 +149,8 @@ public final class KubernetesApi {
             case RequestPath.Resources(String group, String version) ->
                     discovery.resources(group, version);
             case RequestPath.Resource resource ->
-                    accessReviewHandler.handle(resource, request)
+                    accessReviewHandler
+                            .handle(resource, request)
                             .orElseGet(() -> routeResource(resource, request));
         };
     }
@@ -173,16 +176,16 @@ public final class KubernetesApi {
             ApiRequest watch = withNameSelector(path, request);
             rbacAuthorizer.require(
                     request.caller(),
-                    new ResourceRequest(kind, path.namespace(), path.name(), "", watch).accessRequest("watch"));
+                    new ResourceRequest(kind, path.namespace(), path.name(), "", watch)
+                            .accessRequest("watch"));
             return watchHandler.watch(kind, path.namespace(), watch);
         }
         return dispatcher.handle(
-                new ResourceRequest(kind, path.namespace(), path.name(), path.subresource(), request));
+                new ResourceRequest(
+                        kind, path.namespace(), path.name(), path.subresource(), request));
     }
 
-    /**
- * Turns a watch of one object into a watch of its collection with a field selector.
- */
+    /** Turns a watch of one object into a watch of its collection with a field selector. */
     private static ApiRequest withNameSelector(RequestPath.Resource path, ApiRequest request) {
         if (path.isCollection()) {
             return request;
@@ -190,13 +193,13 @@ public final class KubernetesApi {
         String selector =
                 "metadata.name="
                         + path.name()
-                        + request.parameter("fieldSelector").map(existing -> "," + existing).orElse("");
+                        + request.parameter("fieldSelector")
+                                .map(existing -> "," + existing)
+                                .orElse("");
         return request.withParameter("fieldSelector", selector);
     }
 
-    /**
- * Serves {@code /readyz}. The node is ready if a linearizable read succeeds.
- */
+    /** Serves {@code /readyz}. The node is ready if a linearizable read succeeds. */
     private ApiResponse readiness() {
         try {
             store.get(READINESS_PROBE_KEY, ReadConsistency.LINEARIZABLE);

@@ -1,25 +1,25 @@
 package dev.portolan.api.listener;
 
 import dev.portolan.api.audit.AuditLog;
-import dev.portolan.api.security.RequestAuthenticator;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateFiles;
 import dev.portolan.api.security.OidcTokenVerifier;
+import dev.portolan.api.security.RequestAuthenticator;
 
 import java.util.Optional;
 
 /**
  * The authentication and audit settings of a server port.
- * @param certificate an externally managed server certificate, served to clients that request one of its names through SNI
+ *
+ * @param certificate an externally managed server certificate, served to clients that request one
+ *     of its names through SNI
  */
 public record EndpointSecurity(
         BearerTokens tokens,
         Optional<OidcTokenVerifier> oidc,
         Optional<CertificateFiles> certificate,
         AuditLog audit) {
-    /**
- * Returns settings with static tokens, but no OIDC, external certificate or audit log.
- */
+    /** Returns settings with static tokens, but no OIDC, external certificate or audit log. */
     public static EndpointSecurity of(BearerTokens tokens) {
         return new EndpointSecurity(tokens, Optional.empty(), Optional.empty(), AuditLog.DISABLED);
     }

@@ -28,7 +28,9 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * A listening port that serves HTTP/2 and HTTP/1.1 over TLS. Client certificates are requested but not required. The Kubernetes API server and the gRPC server each open one and supply the request handler.
+ * A listening port that serves HTTP/2 and HTTP/1.1 over TLS. Client certificates are requested but
+ * not required. The Kubernetes API server and the gRPC server each open one and supply the request
+ * handler.
  */
 public final class HttpsListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpsListener.class);
@@ -46,12 +48,13 @@ public final class HttpsListener implements AutoCloseable {
     }
 
     /**
- * Opens a port and blocks until it is listening. Do not call this on an event loop.
- * @param customizer sets server options other than the address and TLS
- * @param handler the request handler, called on event loops
- * @param onClose stops the handler's threads; runs when the listener closes or fails to open
- * @throws ApiStartupException if the port cannot be opened
- */
+     * Opens a port and blocks until it is listening. Do not call this on an event loop.
+     *
+     * @param customizer sets server options other than the address and TLS
+     * @param handler the request handler, called on event loops
+     * @param onClose stops the handler's threads; runs when the listener closes or fails to open
+     * @throws ApiStartupException if the port cannot be opened
+     */
     public static HttpsListener open(
             Vertx vertx,
             ServingEndpoint endpoint,
@@ -62,7 +65,9 @@ public final class HttpsListener implements AutoCloseable {
                 vertx.createHttpServer(customizer.apply(serverOptions(endpoint)))
                         .connectionHandler(HttpsListener::logConnectionErrors)
                         .requestHandler(
-                                endpoint.security().authenticator().withOidcKeyRefresh(vertx, handler));
+                                endpoint.security()
+                                        .authenticator()
+                                        .withOidcKeyRefresh(vertx, handler));
         try {
             server.listen()
                     .toCompletionStage()
@@ -79,24 +84,20 @@ public final class HttpsListener implements AutoCloseable {
         return new HttpsListener(endpoint, server, onClose);
     }
 
-    /**
- * Returns the bound port.
- */
+    /** Returns the bound port. */
     public int port() {
         return server.actualPort();
     }
 
-    /**
- * Returns {@code https://HOST:PORT}.
- */
+    /** Returns {@code https://HOST:PORT}. */
     public String url() {
         String host = endpoint.host();
         return "https://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port();
     }
 
     /**
- * Stops accepting requests, ends the requests in flight, and blocks until the port is released.
- */
+     * Stops accepting requests, ends the requests in flight, and blocks until the port is released.
+     */
     @Override
     public void close() {
         onClose.run();
@@ -113,8 +114,9 @@ public final class HttpsListener implements AutoCloseable {
     }
 
     /**
- * Returns the client's verified certificate chain, leaf first, or an empty list if it presented none.
- */
+     * Returns the client's verified certificate chain, leaf first, or an empty list if it presented
+     * none.
+     */
     public static List<X509Certificate> peerCertificates(HttpConnection connection) {
         try {
             List<Certificate> certificates = connection.peerCertificates();
@@ -127,8 +129,9 @@ public final class HttpsListener implements AutoCloseable {
     }
 
     /**
- * Logs at debug level only: broken client connections are routine, and each request handles its own failure.
- */
+     * Logs at debug level only: broken client connections are routine, and each request handles its
+     * own failure.
+     */
     private static void logConnectionErrors(HttpConnection connection) {
         connection.exceptionHandler(error ->
                 LOG.debug(

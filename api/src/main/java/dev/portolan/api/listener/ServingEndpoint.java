@@ -12,10 +12,13 @@ import java.util.List;
 
 /**
  * The listen address, TLS, authentication and flow control settings of one server port.
+ *
  * @param host the address to listen on
  * @param port the port to listen on; 0 for any free port
- * @param authority the certificate authority that signs the server certificate and is trusted for client certificates
- * @param serverNames host names and addresses to include in the server certificate in addition to {@code host}
+ * @param authority the certificate authority that signs the server certificate and is trusted for
+ *     client certificates
+ * @param serverNames host names and addresses to include in the server certificate in addition to
+ *     {@code host}
  * @param security the authentication and audit settings
  * @param flowControl the per-user limits; all endpoints of a node share one instance
  */
@@ -30,9 +33,7 @@ public record ServingEndpoint(
         serverNames = List.copyOf(serverNames);
     }
 
-    /**
- * Returns an endpoint with default limits, no bearer tokens and no additional server names.
- */
+    /** Returns an endpoint with default limits, no bearer tokens and no additional server names. */
     public static ServingEndpoint of(String host, int port, CertificateAuthority authority) {
         return new ServingEndpoint(
                 host,
@@ -62,8 +63,9 @@ public record ServingEndpoint(
     }
 
     /**
- * Creates a key manager whose self-renewing certificate covers {@code host}, the loopback names and {@code serverNames}.
- */
+     * Creates a key manager whose self-renewing certificate covers {@code host}, the loopback names
+     * and {@code serverNames}.
+     */
     TlsKeySelector createKeyManager() {
         List<String> names = new ArrayList<>(List.of(host));
         names.addAll(serverNames);

@@ -24,14 +24,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The merge step of server-side apply. Values in the applied configuration override live values, and all others are kept. Items of associative lists follow the configuration's order; live-only items keep their position relative to shared items.
+ * The merge step of server-side apply. Values in the applied configuration override live values,
+ * and all others are kept. Items of associative lists follow the configuration's order; live-only
+ * items keep their position relative to shared items.
  */
 final class ApplyMerger {
     private ApplyMerger() {}
 
-    /**
- * Returns the merged value. The arguments are not modified.
- */
+    /** Returns the merged value. The arguments are not modified. */
     static JsonNode merge(Schema schema, JsonNode live, JsonNode config) {
         JsonNode merged = visit(schema, live, config);
         return merged == null ? JsonNodeFactory.instance.objectNode() : merged;
@@ -39,7 +39,8 @@ final class ApplyMerger {
 
     private static @Nullable JsonNode visit(
             Schema schema, @Nullable JsonNode live, @Nullable JsonNode config) {
-        ValueShape shape = config == null ? ValueShape.of(schema).of(live) : ValueShape.of(schema).of(config);
+        ValueShape shape =
+                config == null ? ValueShape.of(schema).of(live) : ValueShape.of(schema).of(config);
         ObjectSchema map = shape.map();
         ArraySchema list = shape.list();
         if (map != null) {
@@ -79,7 +80,8 @@ final class ApplyMerger {
         return merged.isEmpty() ? null : merged;
     }
 
-    private static @Nullable JsonNode mergeItems(ArraySchema list, ArrayNode live, ArrayNode config) {
+    private static @Nullable JsonNode mergeItems(
+            ArraySchema list, ArrayNode live, ArrayNode config) {
         List<PathElement> liveKeys = itemKeys(list, live);
         List<PathElement> configKeys = itemKeys(list, config);
         Map<PathElement, JsonNode> liveItems = index(liveKeys, live, true);
@@ -95,7 +97,9 @@ final class ApplyMerger {
                 PathElement element = liveKeys.get(liveIndex);
                 if (element.equals(configKeys.get(configIndex))) {
                     mergedKeys.add(element);
-                    addIfPresent(merged, visit(list.items(), liveItems.get(element), configItems.get(element)));
+                    addIfPresent(
+                            merged,
+                            visit(list.items(), liveItems.get(element), configItems.get(element)));
                     liveIndex++;
                     configIndex++;
                     sharedKeys.poll();
@@ -123,7 +127,9 @@ final class ApplyMerger {
             if (configIndex < configKeys.size()) {
                 PathElement element = configKeys.get(configIndex);
                 mergedKeys.add(element);
-                addIfPresent(merged, visit(list.items(), liveItems.get(element), configItems.get(element)));
+                addIfPresent(
+                        merged,
+                        visit(list.items(), liveItems.get(element), configItems.get(element)));
                 configIndex++;
                 if (!sharedKeys.isEmpty() && sharedKeys.getFirst().equals(element)) {
                     sharedKeys.poll();
@@ -140,7 +146,10 @@ final class ApplyMerger {
             elements.add(
                     element.orElseThrow(() ->
                             PatchException.notApplicable(
-                                    "a list item must have at least one of the key fields " + list.keys() + ": " + item)));
+                                    "a list item must have at least one of the key fields "
+                                            + list.keys()
+                                            + ": "
+                                            + item)));
         }
         return elements;
     }

@@ -4,24 +4,18 @@ import dev.portolan.model.resource.Document;
 
 import java.util.List;
 
-/**
- * The result of a server-side apply.
- */
+/** The result of a server-side apply. */
 public sealed interface ApplyResult {
     /** The object with its new {@code metadata.managedFields}. */
     record Applied(Document object) implements ApplyResult {}
 
-    /**
- * The apply would change fields that other managers own, and has no effect (HTTP 409).
- */
+    /** The apply would change fields that other managers own, and has no effect (HTTP 409). */
     record Conflicts(List<Conflict> conflicts) implements ApplyResult {
         public Conflicts {
             conflicts = List.copyOf(conflicts);
         }
 
-        /**
- * Returns the Status message in Kubernetes' wording.
- */
+        /** Returns the Status message in Kubernetes' wording. */
         public String message() {
             if (conflicts.size() == 1) {
                 Conflict only = conflicts.getFirst();
@@ -42,20 +36,20 @@ public sealed interface ApplyResult {
     }
 
     /**
- * The configuration cannot be merged, for example because a list has missing or duplicate keys (HTTP 422).
- */
+     * The configuration cannot be merged, for example because a list has missing or duplicate keys
+     * (HTTP 422).
+     */
     record Invalid(String message) implements ApplyResult {}
 
     /**
- * A field that another manager owns, reported as a {@code FieldManagerConflict} cause.
- * @param manager the name of that manager
- * @param owner the manager as formatted in messages, such as {@code "bob" using apps/v1}
- * @param field the field path, such as {@code .spec.replicas}
- */
+     * A field that another manager owns, reported as a {@code FieldManagerConflict} cause.
+     *
+     * @param manager the name of that manager
+     * @param owner the manager as formatted in messages, such as {@code "bob" using apps/v1}
+     * @param field the field path, such as {@code .spec.replicas}
+     */
     record Conflict(String manager, String owner, String field) {
-        /**
- * Returns the message of the Status cause.
- */
+        /** Returns the message of the Status cause. */
         public String message() {
             return "conflict with " + owner;
         }

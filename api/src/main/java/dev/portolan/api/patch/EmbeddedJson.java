@@ -9,14 +9,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A parser for JSON embedded in strings, such as list keys in {@code fieldsV1} and the last-applied annotation.
+ * A parser for JSON embedded in strings, such as list keys in {@code fieldsV1} and the last-applied
+ * annotation.
  */
 final class EmbeddedJson {
     private EmbeddedJson() {}
 
     /**
- * Returns the parsed value, or a missing node if the text is malformed or exceeds the parser's limits.
- */
+     * Returns the parsed value, or a missing node if the text is malformed or exceeds the parser's
+     * limits.
+     */
     static JsonNode parse(String text) {
         try {
             return BoundedParser.parseJson(text.getBytes(StandardCharsets.UTF_8));

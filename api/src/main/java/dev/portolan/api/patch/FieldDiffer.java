@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A schema-aware diff of two JSON values. Server-side apply uses it to find the fields that a write adds, modifies or removes.
+ * A schema-aware diff of two JSON values. Server-side apply uses it to find the fields that a write
+ * adds, modifies or removes.
  */
 final class FieldDiffer {
     private final FieldSet.Builder removed = new FieldSet.Builder();
@@ -28,8 +29,7 @@ final class FieldDiffer {
     static FieldDiff compare(Schema schema, JsonNode before, JsonNode after) {
         FieldDiffer differ = new FieldDiffer();
         differ.visit(schema, before, after, List.of());
-        return new FieldDiff(
-                differ.removed.build(), differ.modified.build(), differ.added.build());
+        return new FieldDiff(differ.removed.build(), differ.modified.build(), differ.added.build());
     }
 
     private void visit(
@@ -57,9 +57,7 @@ final class FieldDiffer {
         }
     }
 
-    /**
- * Compares two values, and returns true if they were treated as a leaf.
- */
+    /** Compares two values, and returns true if they were treated as a leaf. */
     private boolean visit(
             ValueShape shape,
             @Nullable JsonNode before,
@@ -84,7 +82,8 @@ final class FieldDiffer {
         return true;
     }
 
-    private void compareLeaf(@Nullable JsonNode before, @Nullable JsonNode after, List<PathElement> path) {
+    private void compareLeaf(
+            @Nullable JsonNode before, @Nullable JsonNode after, List<PathElement> path) {
         if (before == null) {
             add(added, path);
         } else if (after == null) {
@@ -177,7 +176,8 @@ final class FieldDiffer {
         return items.isEmpty() ? null : items.getFirst();
     }
 
-    private static List<JsonNode> presentValues(@Nullable JsonNode before, @Nullable JsonNode after) {
+    private static List<JsonNode> presentValues(
+            @Nullable JsonNode before, @Nullable JsonNode after) {
         List<JsonNode> sides = new ArrayList<>();
         if (before != null) {
             sides.add(before);

@@ -11,27 +11,28 @@ import java.util.SequencedMap;
 import java.util.function.UnaryOperator;
 
 /**
- * The fields that each manager of an object owns, and the apply and update algorithms of structured-merge-diff that change them. Immutable.
+ * The fields that each manager of an object owns, and the apply and update algorithms of
+ * structured-merge-diff that change them. Immutable.
  */
 record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
     static final FieldOwnership NONE = new FieldOwnership(new LinkedHashMap<>());
 
     /**
- * The fields of one manager.
- * @param apiVersion the API version that the paths refer to
- */
+     * The fields of one manager.
+     *
+     * @param apiVersion the API version that the paths refer to
+     */
     record VersionedSet(FieldSet fields, String apiVersion) {}
 
-    /**
- * The result of an apply or update: the new object and ownership, or conflicts.
- */
+    /** The result of an apply or update: the new object and ownership, or conflicts. */
     sealed interface Outcome {
         record Changed(JsonNode object, FieldOwnership ownership) implements Outcome {}
 
         /**
- * A rejected apply.
- * @param conflicts the fields that would change, by the manager that owns them
- */
+         * A rejected apply.
+         *
+         * @param conflicts the fields that would change, by the manager that owns them
+         */
         record Conflicting(Map<ManagerId, VersionedSet> conflicts) implements Outcome {}
     }
 
@@ -50,13 +51,14 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
         return managerFields == null ? FieldSet.EMPTY : managerFields.fields();
     }
 
-    /**
- * Returns a copy with a function applied to every manager's fields.
- */
+    /** Returns a copy with a function applied to every manager's fields. */
     FieldOwnership mapFieldSets(UnaryOperator<FieldSet> mapper) {
         LinkedHashMap<ManagerId, VersionedSet> mapped = new LinkedHashMap<>();
         byManager.forEach((manager, managerFields) ->
-                mapped.put(manager, new VersionedSet(mapper.apply(managerFields.fields()), managerFields.apiVersion())));
+                mapped.put(
+                        manager,
+                        new VersionedSet(
+                                mapper.apply(managerFields.fields()), managerFields.apiVersion())));
         return new FieldOwnership(mapped);
     }
 
@@ -67,20 +69,25 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
     }
 
     /**
- * Records a write other than an apply. The manager takes over the fields that it changed; there are no conflicts.
- */
+     * Records a write other than an apply. The manager takes over the fields that it changed; there
+     * are no conflicts.
+     */
     Outcome.Changed update(
             Schema schema, JsonNode live, JsonNode updated, ManagerId manager, String apiVersion) {
         FieldDiff diff = FieldDiffer.compare(schema, live, updated);
-        FieldOwnership others = mapFieldSets(set -> set.collapseAtomic(schema)).releaseFromOtherManagers(manager, diff);
+        FieldOwnership others =
+                mapFieldSets(set -> set.collapseAtomic(schema))
+                        .releaseFromOtherManagers(manager, diff);
         FieldSet managerSet =
                 others.fieldsOf(manager).difference(diff.removed()).union(diff.changed());
-        return new Outcome.Changed(updated, others.with(manager, new VersionedSet(managerSet, apiVersion)));
+        return new Outcome.Changed(
+                updated, others.with(manager, new VersionedSet(managerSet, apiVersion)));
     }
 
     /**
- * Merges {@code config} into {@code live}. Changing another manager's field is a conflict unless {@code force} is true.
- */
+     * Merges {@code config} into {@code live}. Changing another manager's field is a conflict
+     * unless {@code force} is true.
+     */
     Outcome apply(
             Schema schema,
             JsonNode live,
@@ -101,9 +108,7 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
         return new Outcome.Changed(pruned, claimed.releaseFromOtherManagers(manager, diff));
     }
 
-    /**
- * Removes the previously applied fields that no manager owns any more.
- */
+    /** Removes the previously applied fields that no manager owns any more. */
     private JsonNode prune(Schema schema, JsonNode merged, FieldSet previouslyApplied) {
         if (previouslyApplied.isEmpty()) {
             return merged;
@@ -121,7 +126,8 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
                         .union(owned.withNamedFields(schema));
         pruned = FieldRemover.remove(schema, merged, all.difference(retained));
         FieldSet remaining = FieldSetCollector.collect(schema, pruned).withNamedFields(schema);
-        return FieldRemover.remove(schema, merged, all.difference(remaining).intersection(previousWithParents));
+        return FieldRemover.remove(
+                schema, merged, all.difference(remaining).intersection(previousWithParents));
     }
 
     private Map<ManagerId, VersionedSet> conflicts(ManagerId manager, FieldDiff diff) {
@@ -136,9 +142,7 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
         return conflicts;
     }
 
-    /**
- * Removes the changed and deleted fields from the sets of all other managers.
- */
+    /** Removes the changed and deleted fields from the sets of all other managers. */
     private FieldOwnership releaseFromOtherManagers(ManagerId manager, FieldDiff diff) {
         FieldSet changed = diff.changed();
         LinkedHashMap<ManagerId, VersionedSet> remaining = new LinkedHashMap<>();
@@ -148,7 +152,8 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
                         other.equals(manager)
                                 ? managerFields
                                 : new VersionedSet(
-                                        managerFields.fields()
+                                        managerFields
+                                                .fields()
                                                 .difference(changed)
                                                 .difference(diff.removed()),
                                         managerFields.apiVersion())));

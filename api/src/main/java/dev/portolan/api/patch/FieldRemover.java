@@ -14,14 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A walker that removes a {@link FieldSet} from a value. Server-side apply uses it to prune fields that are no longer applied.
+ * A walker that removes a {@link FieldSet} from a value. Server-side apply uses it to prune fields
+ * that are no longer applied.
  */
 final class FieldRemover {
     private FieldRemover() {}
 
-    /**
- * Returns a copy of the value without the given paths.
- */
+    /** Returns a copy of the value without the given paths. */
     static JsonNode remove(Schema schema, JsonNode value, FieldSet toRemove) {
         JsonNode remaining = visit(schema, value, toRemove);
         return remaining.isNull() ? JsonNodeFactory.instance.objectNode() : remaining;
@@ -70,7 +69,10 @@ final class FieldRemover {
                 continue;
             }
             FieldSet nestedPaths = element.map(toRemove::child).orElse(FieldSet.EMPTY);
-            remaining.add(nestedPaths.isEmpty() ? item.deepCopy() : visit(list.items(), item, nestedPaths));
+            remaining.add(
+                    nestedPaths.isEmpty()
+                            ? item.deepCopy()
+                            : visit(list.items(), item, nestedPaths));
         }
         return remaining.isEmpty() ? NullNode.getInstance() : remaining;
     }

@@ -18,7 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * An immutable set of field paths, stored as a trie. It is the in-memory form of {@code fieldsV1}, like {@code fieldpath.Set} in structured-merge-diff.
+ * An immutable set of field paths, stored as a trie. It is the in-memory form of {@code fieldsV1},
+ * like {@code fieldpath.Set} in structured-merge-diff.
+ *
  * @param members the elements that end a path at this node
  * @param children the non-empty sets of paths that continue through each element
  */
@@ -66,9 +68,7 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return members.contains(element);
     }
 
-    /**
- * Returns the paths under an element, relative to that element.
- */
+    /** Returns the paths under an element, relative to that element. */
     FieldSet child(PathElement element) {
         FieldSet child = children.get(element);
         return child == null ? EMPTY : child;
@@ -81,7 +81,8 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         TreeSet<PathElement> allMembers = new TreeSet<>(members);
         allMembers.addAll(other.members);
         TreeMap<PathElement, FieldSet> newChildren = new TreeMap<>(children);
-        other.children.forEach((element, child) -> newChildren.merge(element, child, FieldSet::union));
+        other.children.forEach(
+                (element, child) -> newChildren.merge(element, child, FieldSet::union));
         return new FieldSet(allMembers, newChildren);
     }
 
@@ -90,8 +91,8 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
     }
 
     /**
- * Returns this set without the paths in {@code other}. Descendants of a removed path remain.
- */
+     * Returns this set without the paths in {@code other}. Descendants of a removed path remain.
+     */
     FieldSet difference(FieldSet other) {
         return other.isEmpty() ? this : filter(other, false);
     }
@@ -108,9 +109,7 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return new FieldSet(retained, newChildren);
     }
 
-    /**
- * Returns this set plus every ancestor path that is a declared field in the schema.
- */
+    /** Returns this set plus every ancestor path that is a declared field in the schema. */
     FieldSet withNamedFields(@Nullable Schema schema) {
         ValueShape shape = schema == null ? ValueShape.NONE : ValueShape.of(schema);
         TreeSet<PathElement> named = new TreeSet<>(members);
@@ -125,15 +124,18 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
     }
 
     /**
- * Replaces the paths inside an atomic value by the path of that value. Needed after a schema change makes a field atomic.
- */
+     * Replaces the paths inside an atomic value by the path of that value. Needed after a schema
+     * change makes a field atomic.
+     */
     FieldSet collapseAtomic(@Nullable Schema schema) {
         ValueShape shape = schema == null ? ValueShape.NONE : ValueShape.of(schema);
         TreeSet<PathElement> collapsed = new TreeSet<>(members);
         TreeMap<PathElement, FieldSet> newChildren = new TreeMap<>();
         children.forEach((element, child) -> {
             Schema childSchema = shape.childSchema(element);
-            if (childSchema != null && !(childSchema.resolved() instanceof Schema.Any) && childSchema.isAtomic()) {
+            if (childSchema != null
+                    && !(childSchema.resolved() instanceof Schema.Any)
+                    && childSchema.isAtomic()) {
                 collapsed.add(element);
             } else {
                 newChildren.put(element, child.collapseAtomic(childSchema));
@@ -142,9 +144,7 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return new FieldSet(collapsed, newChildren);
     }
 
-    /**
- * Returns all paths in sorted order.
- */
+    /** Returns all paths in sorted order. */
     List<List<PathElement>> paths() {
         List<List<PathElement>> paths = new ArrayList<>();
         collect(List.of(), paths);
@@ -164,9 +164,7 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         }
     }
 
-    /**
- * Encodes this set as {@code fieldsV1}.
- */
+    /** Encodes this set as {@code fieldsV1}. */
     ObjectNode toJson() {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         TreeSet<PathElement> elements = new TreeSet<>(members);
@@ -182,9 +180,7 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return node;
     }
 
-    /**
- * Decodes {@code fieldsV1}, skipping keys that are too short to be path elements.
- */
+    /** Decodes {@code fieldsV1}, skipping keys that are too short to be path elements. */
     static FieldSet fromJson(JsonNode node) {
         TreeSet<PathElement> members = new TreeSet<>();
         TreeMap<PathElement, FieldSet> children = new TreeMap<>();

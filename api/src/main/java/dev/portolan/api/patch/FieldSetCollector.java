@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A walker that collects the {@link FieldSet} of a value: the paths that a manager owns after applying that value.
+ * A walker that collects the {@link FieldSet} of a value: the paths that a manager owns after
+ * applying that value.
  */
 final class FieldSetCollector {
     private final FieldSet.Builder paths = new FieldSet.Builder();
@@ -63,7 +64,8 @@ final class FieldSetCollector {
     private void visitItems(ArraySchema list, JsonNode value, List<PathElement> path) {
         Map<PathElement, Integer> counts = new HashMap<>();
         for (JsonNode item : value) {
-            PathElement.item(list, item).ifPresent(element -> counts.merge(element, 1, Integer::sum));
+            PathElement.item(list, item)
+                    .ifPresent(element -> counts.merge(element, 1, Integer::sum));
         }
         for (JsonNode item : value) {
             Optional<PathElement> element = PathElement.item(list, item);

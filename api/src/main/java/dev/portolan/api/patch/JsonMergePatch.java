@@ -14,9 +14,7 @@ import java.util.Map;
 public final class JsonMergePatch {
     private JsonMergePatch() {}
 
-    /**
- * Returns the result of patching {@code target}. Neither argument is modified.
- */
+    /** Returns the result of patching {@code target}. Neither argument is modified. */
     public static PatchResult apply(JsonNode target, JsonNode patch) {
         return PatchException.toResult(() -> {
             if (!patch.isObject()) {

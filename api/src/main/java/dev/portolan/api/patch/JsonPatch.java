@@ -15,16 +15,12 @@ import java.util.Optional;
  * @see <a href="https://www.rfc-editor.org/rfc/rfc6902">RFC 6902</a>
  */
 public final class JsonPatch {
-    /**
- * The same limit as in Kubernetes.
- */
+    /** The same limit as in Kubernetes. */
     public static final int MAX_OPERATIONS = 10_000;
 
     private JsonPatch() {}
 
-    /**
- * Applies all operations or none to a copy of {@code target}. Neither argument is modified.
- */
+    /** Applies all operations or none to a copy of {@code target}. Neither argument is modified. */
     public static PatchResult apply(ObjectNode target, JsonNode operations) {
         return PatchException.toResult(() -> applyAll(target, operations));
     }
@@ -59,7 +55,8 @@ public final class JsonPatch {
         }
     }
 
-    private static JsonNode applyOperation(JsonNode root, JsonNode operation, JsonTreeLimits copyLimits) {
+    private static JsonNode applyOperation(
+            JsonNode root, JsonNode operation, JsonTreeLimits copyLimits) {
         JsonPointer path = pointer(operation, "path");
         return switch (operation.path("op").asText()) {
             case "add" -> add(root, path, value(operation));
@@ -87,7 +84,8 @@ public final class JsonPatch {
                 JsonNode found = requireExisting(root, path);
                 if (!JsonEquality.equal(found, value(operation))) {
                     requireWithinLimits(new JsonTreeLimits(), found, "the tested value ");
-                    throw PatchException.notApplicable("testing value " + path + " failed: is " + found);
+                    throw PatchException.notApplicable(
+                            "testing value " + path + " failed: is " + found);
                 }
                 yield root;
             }
@@ -105,7 +103,8 @@ public final class JsonPatch {
         }
         if (operation.path(field).asText().chars().filter(c -> c == '/').count()
                 > JsonTreeLimits.MAX_DEPTH) {
-            throw PatchException.malformed(field + " has more than " + JsonTreeLimits.MAX_DEPTH + " steps");
+            throw PatchException.malformed(
+                    field + " has more than " + JsonTreeLimits.MAX_DEPTH + " steps");
         }
         try {
             return JsonPointer.compile(operation.path(field).asText());

@@ -8,7 +8,9 @@ import dev.portolan.api.schema.Schema;
 import java.util.List;
 
 /**
- * Support for migrating from client-side to server-side apply. Client-side apply records its configuration in an annotation. The field manager {@code kubectl} may take over those fields without conflicts, and its applies keep the annotation current.
+ * Support for migrating from client-side to server-side apply. Client-side apply records its
+ * configuration in an annotation. The field manager {@code kubectl} may take over those fields
+ * without conflicts, and its applies keep the annotation current.
  */
 final class LastAppliedAnnotation {
     static final String ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration";
@@ -17,8 +19,9 @@ final class LastAppliedAnnotation {
     private LastAppliedAnnotation() {}
 
     /**
- * Returns the fields recorded in the annotation, plus the annotation itself. The set is empty without a valid annotation.
- */
+     * Returns the fields recorded in the annotation, plus the annotation itself. The set is empty
+     * without a valid annotation.
+     */
     static FieldSet fields(Schema schema, JsonNode live) {
         JsonNode text = live.path("metadata").path("annotations").path(ANNOTATION);
         JsonNode config = EmbeddedJson.parse(text.asText());
@@ -35,9 +38,7 @@ final class LastAppliedAnnotation {
         return FieldSetCollector.collect(schema, config).union(annotation);
     }
 
-    /**
- * Writes {@code config} to the annotation if the object already has it.
- */
+    /** Writes {@code config} to the annotation if the object already has it. */
     static void updateIfPresent(ObjectNode object, JsonNode config) {
         if (object.path("metadata").path("annotations") instanceof ObjectNode annotations
                 && annotations.has(ANNOTATION)) {

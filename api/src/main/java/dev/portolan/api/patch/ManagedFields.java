@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.patch.ManagerId.Operation;
 import dev.portolan.api.patch.FieldOwnership.VersionedSet;
+import dev.portolan.api.patch.ManagerId.Operation;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,12 +19,11 @@ import java.util.Map;
 
 /**
  * The decoded {@code metadata.managedFields} of an object.
+ *
  * @param times the time of each manager's last change, in RFC 3339
  */
 record ManagedFields(FieldOwnership ownership, Map<ManagerId, String> times) {
-    /**
- * The limit on Update entries, as in Kubernetes. Apply entries do not count.
- */
+    /** The limit on Update entries, as in Kubernetes. Apply entries do not count. */
     static final int MAX_UPDATE_MANAGERS = 10;
 
     static final ManagedFields NONE = new ManagedFields(FieldOwnership.NONE, Map.of());
@@ -34,9 +33,7 @@ record ManagedFields(FieldOwnership ownership, Map<ManagerId, String> times) {
         times = Map.copyOf(times);
     }
 
-    /**
- * Decodes the list, ignoring entries that are not of type FieldsV1.
- */
+    /** Decodes the list, ignoring entries that are not of type FieldsV1. */
     static ManagedFields read(JsonNode list) {
         LinkedHashMap<ManagerId, VersionedSet> byManager = new LinkedHashMap<>();
         Map<ManagerId, String> times = new HashMap<>();
@@ -63,9 +60,11 @@ record ManagedFields(FieldOwnership ownership, Map<ManagerId, String> times) {
     }
 
     /**
- * Returns a copy with new ownership. The manager's time is set if it is new or {@code touched} is true.
- */
-    ManagedFields withOwnership(FieldOwnership changed, ManagerId manager, boolean touched, Instant now) {
+     * Returns a copy with new ownership. The manager's time is set if it is new or {@code touched}
+     * is true.
+     */
+    ManagedFields withOwnership(
+            FieldOwnership changed, ManagerId manager, boolean touched, Instant now) {
         Map<ManagerId, String> newTimes = new HashMap<>(times);
         if (touched || !times.containsKey(manager)) {
             newTimes.put(manager, now.truncatedTo(ChronoUnit.SECONDS).toString());
@@ -74,8 +73,9 @@ record ManagedFields(FieldOwnership ownership, Map<ManagerId, String> times) {
     }
 
     /**
- * Merges the oldest Update entries of each API version until at most {@link #MAX_UPDATE_MANAGERS} remain, if possible.
- */
+     * Merges the oldest Update entries of each API version until at most {@link
+     * #MAX_UPDATE_MANAGERS} remain, if possible.
+     */
     ManagedFields capUpdateManagers() {
         List<ManagerId> updaters =
                 new ArrayList<>(
@@ -84,21 +84,31 @@ record ManagedFields(FieldOwnership ownership, Map<ManagerId, String> times) {
                                 .sorted(Comparator.comparing(this::time))
                                 .toList());
         int count = updaters.size();
-        LinkedHashMap<ManagerId, VersionedSet> byManager = new LinkedHashMap<>(ownership.byManager());
+        LinkedHashMap<ManagerId, VersionedSet> byManager =
+                new LinkedHashMap<>(ownership.byManager());
         Map<ManagerId, String> newTimes = new HashMap<>(times);
         Map<String, ManagerId> firstOfVersion = new HashMap<>();
         for (ManagerId id : updaters) {
             if (count <= MAX_UPDATE_MANAGERS) {
                 break;
             }
-            VersionedSet managerFields = ownership.byManager().getOrDefault(id, new VersionedSet(FieldSet.EMPTY, ""));
+            VersionedSet managerFields =
+                    ownership.byManager().getOrDefault(id, new VersionedSet(FieldSet.EMPTY, ""));
             ManagerId first = firstOfVersion.putIfAbsent(managerFields.apiVersion(), id);
             if (first != null) {
-                ManagerId bucket = new ManagerId(MERGED_MANAGER_NAME, Operation.Update, "", managerFields.apiVersion());
+                ManagerId bucket =
+                        new ManagerId(
+                                MERGED_MANAGER_NAME,
+                                Operation.Update,
+                                "",
+                                managerFields.apiVersion());
                 VersionedSet moved = byManager.remove(first);
                 FieldSet merged = moved == null ? FieldSet.EMPTY : moved.fields();
                 byManager.remove(id);
-                byManager.put(bucket, new VersionedSet(merged.union(managerFields.fields()), managerFields.apiVersion()));
+                byManager.put(
+                        bucket,
+                        new VersionedSet(
+                                merged.union(managerFields.fields()), managerFields.apiVersion()));
                 newTimes.put(bucket, time(id));
                 firstOfVersion.put(managerFields.apiVersion(), bucket);
                 count--;
@@ -111,9 +121,7 @@ record ManagedFields(FieldOwnership ownership, Map<ManagerId, String> times) {
         return times.getOrDefault(id, "");
     }
 
-    /**
- * Encodes the entries as {@code metadata.managedFields}.
- */
+    /** Encodes the entries as {@code metadata.managedFields}. */
     ArrayNode toJson() {
         ArrayNode list = JsonNodeFactory.instance.arrayNode();
         ownership.byManager().entrySet().stream()

@@ -2,6 +2,7 @@ package dev.portolan.api.patch;
 
 /**
  * The key of an entry in {@code metadata.managedFields}. Writes with the same key share one entry.
+ *
  * @param apiVersion the API version for {@link Operation#Update}; empty for an apply
  */
 record ManagerId(String name, Operation operation, String subresource, String apiVersion) {

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The ordering of a list after a strategic merge patch. Items in the patch follow the patch's order, and the others keep their relative order. The original positions decide how both groups interleave.
+ * The ordering of a list after a strategic merge patch. Items in the patch follow the patch's
+ * order, and the others keep their relative order. The original positions decide how both groups
+ * interleave.
+ *
  * @param key the merge key; empty for a list of scalars
  */
 record MergedListOrder(String key) {
@@ -19,11 +22,12 @@ record MergedListOrder(String key) {
     private static final int ABSENT = Integer.MAX_VALUE;
 
     /**
- * Returns the merged items in their final order.
- * @param merged all items after the merge
- * @param patchOrder the items of the patch, in the requested order
- * @param original the list before the patch
- */
+     * Returns the merged items in their final order.
+     *
+     * @param merged all items after the merge
+     * @param patchOrder the items of the patch, in the requested order
+     * @param original the list before the patch
+     */
     ArrayNode arrange(ArrayNode merged, ArrayNode patchOrder, ArrayNode original) {
         Map<String, Integer> patchPositions = positions(patchOrder);
         Map<String, Integer> originalPositions = positions(original);

@@ -25,9 +25,7 @@ final class PatchDirectives {
                 || name.startsWith(DELETE_FROM_PRIMITIVE_LIST);
     }
 
-    /**
- * Returns a patch fragment without directives and null fields, for use as a literal value.
- */
+    /** Returns a patch fragment without directives and null fields, for use as a literal value. */
     static JsonNode strip(JsonNode value) {
         if (value instanceof ObjectNode object) {
             ObjectNode stripped = JsonNodeFactory.instance.objectNode();

@@ -5,7 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.function.Supplier;
 
 /**
- * The exception that aborts an invalid patch. Public methods of this package convert it to a result value.
+ * The exception that aborts an invalid patch. Public methods of this package convert it to a result
+ * value.
  */
 final class PatchException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -24,9 +25,7 @@ final class PatchException extends RuntimeException {
         return new PatchException(PatchResult.Reason.UNAPPLICABLE, message);
     }
 
-    /**
- * Runs a patch, and converts this exception to a rejected result.
- */
+    /** Runs a patch, and converts this exception to a rejected result. */
     static PatchResult toResult(Supplier<ObjectNode> patch) {
         try {
             return new PatchResult.Patched(patch.get());

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One element of a field path in FieldsV1 encoding: {@code f:name} for a field, {@code k:{...}} for a list item by its keys, {@code v:...} for a set value, or {@code i:n} for an index.
+ * One element of a field path in FieldsV1 encoding: {@code f:name} for a field, {@code k:{...}} for
+ * a list item by its keys, {@code v:...} for a set value, or {@code i:n} for an index.
  */
 record PathElement(String encoded) implements Comparable<PathElement> {
     private static final String FIELD_PREFIX = "f:";
@@ -23,9 +24,7 @@ record PathElement(String encoded) implements Comparable<PathElement> {
         return new PathElement(FIELD_PREFIX + name);
     }
 
-    /**
- * Returns the element that identifies a list item, or empty if the item has no identity.
- */
+    /** Returns the element that identifies a list item, or empty if the item has no identity. */
     static Optional<PathElement> item(ArraySchema list, JsonNode item) {
         JsonNode identity = ListItemKeys.keyOf(list, item);
         if (identity.isMissingNode() || identity.isNull()) {
@@ -47,9 +46,7 @@ record PathElement(String encoded) implements Comparable<PathElement> {
         return encoded.substring(2);
     }
 
-    /**
- * Formats the element for messages: {@code .name}, {@code [name="web"]} or {@code ["a"]}.
- */
+    /** Formats the element for messages: {@code .name}, {@code [name="web"]} or {@code ["a"]}. */
     String display() {
         if (isField()) {
             return "." + withoutPrefix();
@@ -75,8 +72,9 @@ record PathElement(String encoded) implements Comparable<PathElement> {
     }
 
     /**
- * Normalizes a value so that equal values serialize identically: fields are sorted, and 1.0 becomes 1.
- */
+     * Normalizes a value so that equal values serialize identically: fields are sorted, and 1.0
+     * becomes 1.
+     */
     static JsonNode canonical(JsonNode value) {
         if (value instanceof ObjectNode object) {
             ObjectNode sorted = JsonNodeFactory.instance.objectNode();

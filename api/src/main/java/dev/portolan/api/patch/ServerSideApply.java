@@ -19,16 +19,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Kubernetes server-side apply, and the tracking of field ownership in {@code metadata.managedFields}. All methods are pure.
- * @see <a href="https://kubernetes.io/docs/reference/using-api/server-side-apply/">Server-Side Apply</a>
+ * Kubernetes server-side apply, and the tracking of field ownership in {@code
+ * metadata.managedFields}. All methods are pure.
+ *
+ * @see <a href="https://kubernetes.io/docs/reference/using-api/server-side-apply/">Server-Side
+ *     Apply</a>
  */
 public final class ServerSideApply {
     private static final String MANAGED_FIELDS = "managedFields";
     private static final FieldManager BEFORE_FIRST_APPLY = FieldManager.of("before-first-apply");
 
-    /**
- * Identity fields and server-managed metadata, which no manager owns.
- */
+    /** Identity fields and server-managed metadata, which no manager owns. */
     private static final FieldSet UNTRACKED_FIELDS = untrackedFields();
 
     private ServerSideApply() {}
@@ -56,11 +57,14 @@ public final class ServerSideApply {
     }
 
     /**
- * Sets the fields in {@code config}. Fields that the manager applied before and now omits are removed, unless another manager owns them.
- * @param schema the schema of the whole object, from {@link dev.portolan.api.schema.ServedKind#schema()}
- * @param live the current object; empty to create it
- * @param force true to take over conflicting fields
- */
+     * Sets the fields in {@code config}. Fields that the manager applied before and now omits are
+     * removed, unless another manager owns them.
+     *
+     * @param schema the schema of the whole object, from {@link
+     *     dev.portolan.api.schema.ServedKind#schema()}
+     * @param live the current object; empty to create it
+     * @param force true to take over conflicting fields
+     */
     public static ApplyResult apply(
             Schema schema,
             Optional<Document> live,
@@ -79,10 +83,13 @@ public final class ServerSideApply {
     }
 
     /**
- * Returns {@code updated} with new managedFields after a POST, PUT or ordinary PATCH. The manager becomes the owner of the fields that it changed.
- * @param live the previous object; empty on creation
- * @param updated the new object, including defaults; an empty managedFields list stops tracking until the next apply
- */
+     * Returns {@code updated} with new managedFields after a POST, PUT or ordinary PATCH. The
+     * manager becomes the owner of the fields that it changed.
+     *
+     * @param live the previous object; empty on creation
+     * @param updated the new object, including defaults; an empty managedFields list stops tracking
+     *     until the next apply
+     */
     public static Document update(
             Schema schema,
             Optional<Document> live,
@@ -93,7 +100,8 @@ public final class ServerSideApply {
         ManagedFields managed = live.map(ServerSideApply::managedFields).orElse(ManagedFields.NONE);
         if (submitted.isArray() && manager.subresource().isEmpty()) {
             ManagedFields decoded = ManagedFields.read(submitted);
-            boolean reset = submitted.isEmpty() || (submitted.size() == 1 && submitted.get(0).isEmpty());
+            boolean reset =
+                    submitted.isEmpty() || (submitted.size() == 1 && submitted.get(0).isEmpty());
             managed = reset ? ManagedFields.NONE : decoded.isEmpty() ? managed : decoded;
         }
         ObjectNode after = withoutManagedFields(updated);
@@ -110,12 +118,11 @@ public final class ServerSideApply {
                 managed.ownership().update(schema, before, after, id, apiVersion).ownership();
         FieldOwnership owned = ownership.mapFieldSets(set -> set.difference(UNTRACKED_FIELDS));
         boolean touched = !owned.fieldsOf(id).equals(managed.ownership().fieldsOf(id));
-        return withManagedFields(after, managed.withOwnership(owned, id, touched, now).capUpdateManagers());
+        return withManagedFields(
+                after, managed.withOwnership(owned, id, touched, now).capUpdateManagers());
     }
 
-    /**
- * The inputs and steps of one apply.
- */
+    /** The inputs and steps of one apply. */
     private record ApplyOperation(
             Schema schema,
             Optional<Document> live,
@@ -142,13 +149,15 @@ public final class ServerSideApply {
             return switch (outcome) {
                 case Outcome.Conflicting(var conflicts) -> toConflictResult(conflicts);
                 case Outcome.Changed(var object, var ownership) ->
-                        toAppliedResult(managed, before, (ObjectNode) object, ownership, id, isKubectl);
+                        toAppliedResult(
+                                managed, before, (ObjectNode) object, ownership, id, isKubectl);
             };
         }
 
         /**
- * Returns the live managedFields. If an existing object has none, all its fields go to the manager {@code before-first-apply}.
- */
+         * Returns the live managedFields. If an existing object has none, all its fields go to the
+         * manager {@code before-first-apply}.
+         */
         private ManagedFields currentManagedFields(ObjectNode before) {
             ManagedFields managed =
                     live.map(ServerSideApply::managedFields).orElse(ManagedFields.NONE);
@@ -159,8 +168,11 @@ public final class ServerSideApply {
             ManagerId id = ManagerId.forUpdate(BEFORE_FIRST_APPLY, apiVersion);
             ObjectNode emptyObject = JsonNodeFactory.instance.objectNode();
             FieldOwnership all =
-                    FieldOwnership.NONE.update(schema, emptyObject, before, id, apiVersion).ownership();
-            return managed.withOwnership(all.mapFieldSets(set -> set.difference(UNTRACKED_FIELDS)), id, true, now);
+                    FieldOwnership.NONE
+                            .update(schema, emptyObject, before, id, apiVersion)
+                            .ownership();
+            return managed.withOwnership(
+                    all.mapFieldSets(set -> set.difference(UNTRACKED_FIELDS)), id, true, now);
         }
 
         private ObjectNode normalizedConfig() {
@@ -178,7 +190,8 @@ public final class ServerSideApply {
                 ObjectNode desired,
                 ManagerId id,
                 boolean force) {
-            return managed.ownership().apply(schema, before, desired, id, config.apiVersion(), force);
+            return managed.ownership()
+                    .apply(schema, before, desired, id, config.apiVersion(), force);
         }
 
         private static Map<ManagerId, VersionedSet> withoutAllowed(
@@ -210,7 +223,9 @@ public final class ServerSideApply {
                 return new ApplyResult.Applied(live.get());
             }
             return new ApplyResult.Applied(
-                    withManagedFields(after, managed.withOwnership(owned, id, true, now).capUpdateManagers()));
+                    withManagedFields(
+                            after,
+                            managed.withOwnership(owned, id, true, now).capUpdateManagers()));
         }
 
         private static ApplyResult toConflictResult(Map<ManagerId, VersionedSet> conflicts) {
@@ -221,7 +236,9 @@ public final class ServerSideApply {
                             .forEach(path ->
                                     all.add(
                                             new Conflict(
-                                                    id.name(), describeManager(id, managerFields), display(path)))));
+                                                    id.name(),
+                                                    describeManager(id, managerFields),
+                                                    display(path)))));
             return new ApplyResult.Conflicts(all);
         }
 

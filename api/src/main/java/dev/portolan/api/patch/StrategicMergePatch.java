@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.SchemaField;
-import dev.portolan.api.schema.SchemaField.MergeRule;
-import dev.portolan.api.schema.SchemaField.MergeRule.Strategy;
 import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
+import dev.portolan.api.schema.SchemaField;
+import dev.portolan.api.schema.SchemaField.MergeRule;
+import dev.portolan.api.schema.SchemaField.MergeRule.Strategy;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,8 +21,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Kubernetes strategic merge patch: a merge patch in which the schema says which lists are merged, and by which key. The directives {@code $patch}, {@code $retainKeys}, {@code $setElementOrder} and {@code $deleteFromPrimitiveList} are supported at any depth.
- * @see <a href="https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md">Strategic Merge Patch</a>
+ * Kubernetes strategic merge patch: a merge patch in which the schema says which lists are merged,
+ * and by which key. The directives {@code $patch}, {@code $retainKeys}, {@code $setElementOrder}
+ * and {@code $deleteFromPrimitiveList} are supported at any depth.
+ *
+ * @see <a
+ *     href="https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md">Strategic
+ *     Merge Patch</a>
  */
 public final class StrategicMergePatch {
     /** Each repetition merges the whole item again. Ports repeat a key once for each protocol. */
@@ -31,9 +36,10 @@ public final class StrategicMergePatch {
     private StrategicMergePatch() {}
 
     /**
- * Returns the result of patching {@code original}. Neither argument is modified.
- * @param schema the schema of the whole object
- */
+     * Returns the result of patching {@code original}. Neither argument is modified.
+     *
+     * @param schema the schema of the whole object
+     */
     public static PatchResult apply(Schema schema, JsonNode original, JsonNode patch) {
         return PatchException.toResult(() -> {
             if (!(original instanceof ObjectNode object) || !(patch instanceof ObjectNode change)) {
@@ -43,9 +49,7 @@ public final class StrategicMergePatch {
         });
     }
 
-    /**
- * Merges a patch into an object. Both arguments may be modified.
- */
+    /** Merges a patch into an object. Both arguments may be modified. */
     static ObjectNode mergeObject(Schema schema, ObjectNode original, ObjectNode patch) {
         if (patch.has(PatchDirectives.PATCH)) {
             String directive = patch.remove(PatchDirectives.PATCH).asText();
@@ -81,7 +85,8 @@ public final class StrategicMergePatch {
         Set<String> retained = new HashSet<>();
         keys.forEach(key -> retained.add(key.asText()));
         for (Map.Entry<String, JsonNode> entry : patch.properties()) {
-            boolean setsField = !entry.getValue().isNull() && !PatchDirectives.isDirective(entry.getKey());
+            boolean setsField =
+                    !entry.getValue().isNull() && !PatchDirectives.isDirective(entry.getKey());
             if (setsField && !retained.contains(entry.getKey())) {
                 throw PatchException.malformed(
                         "$retainKeys does not name \""
@@ -93,9 +98,11 @@ public final class StrategicMergePatch {
     }
 
     /**
- * Merges the lists that have a {@code $setElementOrder} directive, and returns the patch keys that it handled.
- */
-    private static Set<String> mergeOrderedLists(Schema schema, ObjectNode original, ObjectNode patch) {
+     * Merges the lists that have a {@code $setElementOrder} directive, and returns the patch keys
+     * that it handled.
+     */
+    private static Set<String> mergeOrderedLists(
+            Schema schema, ObjectNode original, ObjectNode patch) {
         Set<String> handledKeys = new HashSet<>();
         for (Map.Entry<String, JsonNode> entry : patch.properties()) {
             if (!entry.getKey().startsWith(PatchDirectives.SET_ELEMENT_ORDER)) {
@@ -130,7 +137,10 @@ public final class StrategicMergePatch {
     private static void mergeField(
             Schema schema, ObjectNode original, String name, JsonNode value) {
         if (name.startsWith(PatchDirectives.DELETE_FROM_PRIMITIVE_LIST)) {
-            deleteFrom(original, name.substring(PatchDirectives.DELETE_FROM_PRIMITIVE_LIST.length()), value);
+            deleteFrom(
+                    original,
+                    name.substring(PatchDirectives.DELETE_FROM_PRIMITIVE_LIST.length()),
+                    value);
             return;
         }
         JsonNode before = original.path(name);
@@ -167,14 +177,15 @@ public final class StrategicMergePatch {
     }
 
     /**
- * The result of merging a list.
- * @param referenceOrder the list whose order decides how patched and unpatched items interleave
- */
+     * The result of merging a list.
+     *
+     * @param referenceOrder the list whose order decides how patched and unpatched items interleave
+     */
     private record MergedList(ArrayNode list, ArrayNode referenceOrder) {}
 
     /**
- * Merges or replaces a list according to the field's patch strategy. May modify {@code items}.
- */
+     * Merges or replaces a list according to the field's patch strategy. May modify {@code items}.
+     */
     private static MergedList mergeList(SchemaField field, ArrayNode items, ArrayNode patchItems) {
         if (field.mergeRule().strategy() != Strategy.MERGE) {
             return new MergedList(patchItems, items);
@@ -201,10 +212,12 @@ public final class StrategicMergePatch {
         return new MergedList(MergedListOrder.OF_SCALARS.arrange(merged, patchItems, items), items);
     }
 
-    private static MergedList mergeObjectList(SchemaField field, ArrayNode items, ArrayNode patchItems) {
+    private static MergedList mergeObjectList(
+            SchemaField field, ArrayNode items, ArrayNode patchItems) {
         String key = field.mergeRule().mergeKey();
         if (key.isEmpty()) {
-            throw PatchException.malformed("a merged list of objects has no merge key in its schema");
+            throw PatchException.malformed(
+                    "a merged list of objects has no merge key in its schema");
         }
         int originalSize = items.size();
         List<ObjectNode> regularItems = applyListDirectives(items, patchItems, key);
@@ -223,19 +236,23 @@ public final class StrategicMergePatch {
         for (int i = 0; i < Math.min(originalSize, items.size()); i++) {
             referenceOrder.add(items.get(i));
         }
-        return new MergedList(new MergedListOrder(key).arrange(items, order, referenceOrder), referenceOrder);
+        return new MergedList(
+                new MergedListOrder(key).arrange(items, order, referenceOrder), referenceOrder);
     }
 
     /**
- * Applies the {@code $patch} directives of a list to {@code items}, and returns the patch items without a directive.
- */
-    private static List<ObjectNode> applyListDirectives(ArrayNode items, ArrayNode patchItems, String key) {
+     * Applies the {@code $patch} directives of a list to {@code items}, and returns the patch items
+     * without a directive.
+     */
+    private static List<ObjectNode> applyListDirectives(
+            ArrayNode items, ArrayNode patchItems, String key) {
         List<ObjectNode> regularItems = new ArrayList<>();
         var order = new MergedListOrder(key);
         Set<String> deleted = new HashSet<>();
         for (JsonNode change : patchItems) {
             if (!(change instanceof ObjectNode object)) {
-                throw PatchException.malformed("expected an object as list item, but got " + change);
+                throw PatchException.malformed(
+                        "expected an object as list item, but got " + change);
             }
             switch (object.path(PatchDirectives.PATCH).asText()) {
                 case "" -> regularItems.add(object);
@@ -243,7 +260,9 @@ public final class StrategicMergePatch {
                 case "delete" -> deleted.add(order.identity(requireMergeKey(object, key)));
                 case "merge" ->
                         throw PatchException.malformed("$patch: merge has no meaning in a list");
-                default -> throw PatchDirectives.unknownDirective(object.path(PatchDirectives.PATCH).asText());
+                default ->
+                        throw PatchDirectives.unknownDirective(
+                                object.path(PatchDirectives.PATCH).asText());
             }
         }
         items.removeIf(item -> deleted.contains(order.identity(item)));
@@ -281,9 +300,7 @@ public final class StrategicMergePatch {
         return node instanceof ArrayNode array ? array : JsonNodeFactory.instance.arrayNode();
     }
 
-    /**
- * Returns the declared field, or a placeholder without a merge strategy.
- */
+    /** Returns the declared field, or a placeholder without a merge strategy. */
     private static SchemaField fieldOf(Schema schema, String name) {
         if (schema.resolved() instanceof ObjectSchema objectSchema) {
             SchemaField declared = objectSchema.fields().get(name);

@@ -3,16 +3,17 @@ package dev.portolan.api.patch;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.schema.Schema;
-import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
+import dev.portolan.api.schema.Schema.Scalar;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
 /**
- * The forms that a schema allows for a value: scalar, list or map. An untyped schema allows all three. The equivalent of {@code schema.Atom} in structured-merge-diff.
+ * The forms that a schema allows for a value: scalar, list or map. An untyped schema allows all
+ * three. The equivalent of {@code schema.Atom} in structured-merge-diff.
  */
 record ValueShape(boolean scalar, @Nullable ArraySchema list, @Nullable ObjectSchema map) {
     static final ValueShape NONE = new ValueShape(false, null, null);
@@ -38,8 +39,9 @@ record ValueShape(boolean scalar, @Nullable ArraySchema list, @Nullable ObjectSc
     }
 
     /**
- * Narrows this shape to the actual type of a value. A null, absent or mismatching value leaves it unchanged.
- */
+     * Narrows this shape to the actual type of a value. A null, absent or mismatching value leaves
+     * it unchanged.
+     */
     ValueShape of(@Nullable JsonNode value) {
         if (value == null || value.isNull()) {
             return this;
@@ -54,12 +56,12 @@ record ValueShape(boolean scalar, @Nullable ArraySchema list, @Nullable ObjectSc
     }
 
     boolean declares(PathElement element) {
-        return element.isField() && map != null && map.fields().containsKey(element.withoutPrefix());
+        return element.isField()
+                && map != null
+                && map.fields().containsKey(element.withoutPrefix());
     }
 
-    /**
- * Returns the schema of the child at a path element, or null if it is unknown.
- */
+    /** Returns the schema of the child at a path element, or null if it is unknown. */
     @Nullable Schema childSchema(PathElement element) {
         if (element.isField() && map != null) {
             return map.field(element.withoutPrefix()).orElse(null);

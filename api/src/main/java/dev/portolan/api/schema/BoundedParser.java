@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses JSON and YAML from clients, and stops at {@link JsonTreeLimits} before the tree is built. A
- * whole number such as {@code 1.0} becomes {@code 1}, since Go cannot decode the former into an
+ * Parses JSON and YAML from clients, and stops at {@link JsonTreeLimits} before the tree is built.
+ * A whole number such as {@code 1.0} becomes {@code 1}, since Go cannot decode the former into an
  * integer field. The static methods are thread-safe.
  */
 public final class BoundedParser {
@@ -49,9 +49,10 @@ public final class BoundedParser {
     }
 
     /**
- * Parses a single JSON value. Returns a missing node for empty input.
- * @throws IOException if the text is malformed or exceeds a limit
- */
+     * Parses a single JSON value. Returns a missing node for empty input.
+     *
+     * @throws IOException if the text is malformed or exceeds a limit
+     */
     public static JsonNode parseJson(byte[] text) throws IOException {
         try (JsonParser parser = JSON.createParser(text)) {
             JsonNode value =
@@ -66,9 +67,10 @@ public final class BoundedParser {
     }
 
     /**
- * Parses a YAML stream and returns its non-empty documents.
- * @throws IOException if the text is malformed, exceeds a limit or contains an alias
- */
+     * Parses a YAML stream and returns its non-empty documents.
+     *
+     * @throws IOException if the text is malformed, exceeds a limit or contains an alias
+     */
     public static List<JsonNode> parseYaml(byte[] text) throws IOException {
         int lineLength = 0;
         for (byte character : text) {

@@ -1,13 +1,12 @@
 package dev.portolan.api.schema;
 
-import dev.portolan.api.schema.column.PrinterColumn;
-
 import dev.portolan.api.schema.ServedKind.Names;
 import dev.portolan.api.schema.ServedKind.Origin;
 import dev.portolan.api.schema.ServedKind.ScalePaths;
 import dev.portolan.api.schema.column.ClusterColumns;
 import dev.portolan.api.schema.column.NetworkColumns;
 import dev.portolan.api.schema.column.PodColumns;
+import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.api.schema.column.StorageColumns;
 import dev.portolan.api.schema.column.WorkloadColumns;
 import dev.portolan.model.resource.ResourceType;
@@ -17,9 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * The table of built-in Kubernetes kinds that Portolan supports.
- */
+/** The table of built-in Kubernetes kinds that Portolan supports. */
 final class BuiltInKinds {
     private static final List<String> CATEGORY_ALL = List.of("all");
     private static final ScalePaths SCALE =
@@ -27,9 +24,7 @@ final class BuiltInKinds {
 
     private BuiltInKinds() {}
 
-    /**
- * Returns the kinds in discovery order.
- */
+    /** Returns the kinds in discovery order. */
     static List<ServedKind> all() {
         return List.of(
                         clusterScoped("", "v1", "namespaces", "Namespace")
@@ -146,7 +141,11 @@ final class BuiltInKinds {
                                 .columns(ClusterColumns::createdAt),
                         namespaced("rbac.authorization.k8s.io", "v1", "rolebindings", "RoleBinding")
                                 .columns(ClusterColumns::roleBindings),
-                        clusterScoped("rbac.authorization.k8s.io", "v1", "clusterroles", "ClusterRole")
+                        clusterScoped(
+                                        "rbac.authorization.k8s.io",
+                                        "v1",
+                                        "clusterroles",
+                                        "ClusterRole")
                                 .columns(ClusterColumns::createdAt),
                         clusterScoped(
                                         "rbac.authorization.k8s.io",
@@ -178,17 +177,17 @@ final class BuiltInKinds {
                 .toList();
     }
 
-    private static KindBuilder namespaced(String group, String version, String plural, String kind) {
+    private static KindBuilder namespaced(
+            String group, String version, String plural, String kind) {
         return new KindBuilder(group, version, plural, kind, true);
     }
 
-    private static KindBuilder clusterScoped(String group, String version, String plural, String kind) {
+    private static KindBuilder clusterScoped(
+            String group, String version, String plural, String kind) {
         return new KindBuilder(group, version, plural, kind, false);
     }
 
-    /**
- * A builder for one entry of the table.
- */
+    /** A builder for one entry of the table. */
     private static final class KindBuilder {
         private final ResourceType type;
         private final String version;

@@ -15,26 +15,28 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Loads the CustomResourceDefinitions in this module's {@code kinds} resource directory. They have two extensions: a column may name a {@code function} of {@link CrdColumnFunctions} instead of a JSONPath, and a schema may reference {@code shared.yaml} or a Kubernetes definition.
+ * Loads the CustomResourceDefinitions in this module's {@code kinds} resource directory. They have
+ * two extensions: a column may name a {@code function} of {@link CrdColumnFunctions} instead of a
+ * JSONPath, and a schema may reference {@code shared.yaml} or a Kubernetes definition.
  */
 final class BundledCrds {
     private static final YAMLMapper YAML = new YAMLMapper();
     private static final ObjectNode SHARED_DEFINITIONS = load("shared");
-    private static final Function<String, Schema> SHARED_SCHEMAS = SchemaReader.cachingResolver(SHARED_DEFINITIONS);
+    private static final Function<String, Schema> SHARED_SCHEMAS =
+            SchemaReader.cachingResolver(SHARED_DEFINITIONS);
 
     private BundledCrds() {}
 
     /**
- * Returns the kinds that the files define.
- * @param names file names without the {@code .yaml} extension
- */
+     * Returns the kinds that the files define.
+     *
+     * @param names file names without the {@code .yaml} extension
+     */
     static List<ServedKind> read(List<String> names) {
         return names.stream().flatMap(name -> read(name).stream()).toList();
     }
 
-    /**
- * Returns the description of a shared definition, or an empty string.
- */
+    /** Returns the description of a shared definition, or an empty string. */
     static String description(String definition) {
         return SHARED_DEFINITIONS.path(definition).path("description").asText();
     }
@@ -50,18 +52,14 @@ final class BundledCrds {
                 : KubernetesSchemas.schema(definition);
     }
 
-    /**
- * Returns a copy of the JSON of a shared or Kubernetes definition.
- */
+    /** Returns a copy of the JSON of a shared or Kubernetes definition. */
     static JsonNode rawDefinition(String definition) {
         return SHARED_DEFINITIONS.has(definition)
                 ? SHARED_DEFINITIONS.required(definition).deepCopy()
                 : KubernetesSchemas.rawDefinition(definition);
     }
 
-    /**
- * Reads {@code kinds/NAME.yaml} into a tree that the caller may modify.
- */
+    /** Reads {@code kinds/NAME.yaml} into a tree that the caller may modify. */
     static ObjectNode load(String name) {
         String file = "kinds/" + name + ".yaml";
         try (InputStream in =

@@ -1,7 +1,5 @@
 package dev.portolan.api.schema;
 
-import dev.portolan.api.schema.column.PrinterColumn;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 
@@ -9,8 +7,9 @@ import dev.portolan.api.schema.Schema.ObjectSchema;
 import dev.portolan.api.schema.ServedKind.Names;
 import dev.portolan.api.schema.ServedKind.Origin;
 import dev.portolan.api.schema.ServedKind.ScalePaths;
-import dev.portolan.api.schema.column.TableCells;
 import dev.portolan.api.schema.column.JsonPath;
+import dev.portolan.api.schema.column.PrinterColumn;
+import dev.portolan.api.schema.column.TableCells;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -24,32 +23,39 @@ import java.util.function.Function;
 
 /**
  * Converts a CustomResourceDefinition into one {@link ServedKind} per served version.
- * @see <a href="https://kubernetes.io/docs/reference/kubernetes-api/extend-resources/custom-resource-definition-v1/">CustomResourceDefinition v1</a>
+ *
+ * @see <a
+ *     href="https://kubernetes.io/docs/reference/kubernetes-api/extend-resources/custom-resource-definition-v1/">CustomResourceDefinition
+ *     v1</a>
  */
 public final class CrdParser {
     private CrdParser() {}
 
     /**
- * Returns the served versions, with the storage version first.
- * @throws IllegalArgumentException naming the invalid or missing field
- */
+     * Returns the served versions, with the storage version first.
+     *
+     * @throws IllegalArgumentException naming the invalid or missing field
+     */
     public static List<ServedKind> parse(Document definition) {
         return parse(definition, KubernetesSchemas::schema, name -> Optional.empty());
     }
 
     /**
- * Like {@link #parse(Document)}, with lookups for schema references and for columns that name a {@code function} instead of a JSONPath.
- */
+     * Like {@link #parse(Document)}, with lookups for schema references and for columns that name a
+     * {@code function} instead of a JSONPath.
+     */
     static List<ServedKind> parse(
             Document definition,
             Function<String, Schema> schemaResolver,
             Function<String, Optional<PrinterColumn.CellFunction>> cellFunctions) {
-        VersionParser parser = new VersionParser(definition, new SchemaReader(schemaResolver), cellFunctions);
+        VersionParser parser =
+                new VersionParser(definition, new SchemaReader(schemaResolver), cellFunctions);
         List<JsonNode> versions = new ArrayList<>(definition.items("spec", "versions"));
         versions.removeIf(version -> !version.path("served").asBoolean(true));
         versions.sort((a, b) -> Boolean.compare(isStorageVersion(b), isStorageVersion(a)));
         if (versions.isEmpty()) {
-            throw new IllegalArgumentException("spec.versions: at least one version must be served");
+            throw new IllegalArgumentException(
+                    "spec.versions: at least one version must be served");
         }
         return versions.stream().map(parser::toServedKind).toList();
     }
@@ -144,9 +150,10 @@ public final class CrdParser {
         private PrinterColumn.CellFunction cell(JsonNode column, String type) {
             if (column.has("function")) {
                 String name = column.get("function").asText();
-                return cellFunctions.apply(name)
-                        .orElseThrow(
-                                () -> new IllegalArgumentException("unknown column function " + name));
+                return cellFunctions
+                        .apply(name)
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("unknown column function " + name));
             }
             JsonPath path = JsonPath.parse(column.path("jsonPath").asText());
             return (object, now) ->
@@ -155,9 +162,7 @@ public final class CrdParser {
                             .orElse(NullNode.getInstance());
         }
 
-        /**
- * Reads a schema and adds the standard fields apiVersion, kind and metadata.
- */
+        /** Reads a schema and adds the standard fields apiVersion, kind and metadata. */
         private Schema schema(JsonNode node) {
             Schema declared = schemas.read(node);
             LinkedHashMap<String, SchemaField> fields = new LinkedHashMap<>();
@@ -173,7 +178,11 @@ public final class CrdParser {
                             "Standard object metadata, such as the name and labels."));
             if (declared instanceof ObjectSchema objectSchema) {
                 objectSchema.fields().forEach(fields::putIfAbsent);
-                return new ObjectSchema(fields, objectSchema.required(), objectSchema.additionalProperties(), false);
+                return new ObjectSchema(
+                        fields,
+                        objectSchema.required(),
+                        objectSchema.additionalProperties(),
+                        false);
             }
             return new ObjectSchema(
                     fields, new LinkedHashSet<>(), Optional.of(new Schema.Any(false)), false);

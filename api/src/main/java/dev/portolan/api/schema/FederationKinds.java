@@ -30,8 +30,9 @@ final class FederationKinds {
                     "serviceimports");
 
     /**
- * Built-in types that are not served, because no controller in the control cluster would act on them.
- */
+     * Built-in types that are not served, because no controller in the control cluster would act on
+     * them.
+     */
     private static final Set<ResourceType> MEMBER_ONLY_TYPES =
             Set.of(
                     ResourceType.PODS,

@@ -1,8 +1,6 @@
 package dev.portolan.api.schema;
 
-/**
- * The path of a field in a validation error, such as {@code spec.containers[0].limits[cpu]}.
- */
+/** The path of a field in a validation error, such as {@code spec.containers[0].limits[cpu]}. */
 record FieldPath(String text) {
     static final FieldPath ROOT = new FieldPath("");
 

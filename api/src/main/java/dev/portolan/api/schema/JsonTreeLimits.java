@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Size and depth limits for JSON from clients. Within them, recursion is safe, a copy takes a few MiB, and the stored text can be parsed again. An instance accumulates the sizes of all trees that it checks. Not thread-safe.
+ * Size and depth limits for JSON from clients. Within them, recursion is safe, a copy takes a few
+ * MiB, and the stored text can be parsed again. An instance accumulates the sizes of all trees that
+ * it checks. Not thread-safe.
  */
 public final class JsonTreeLimits {
     public static final int MAX_DEPTH = 100;
@@ -20,8 +22,9 @@ public final class JsonTreeLimits {
     private long characterCount;
 
     /**
- * Adds a tree to the totals, and describes the first exceeded limit in the form "has more than ...".
- */
+     * Adds a tree to the totals, and describes the first exceeded limit in the form "has more than
+     * ...".
+     */
     public Optional<String> check(JsonNode tree) {
         return Optional.ofNullable(visit(tree, 0));
     }

@@ -36,31 +36,35 @@ public final class KindRegistry {
     }
 
     /**
- * Creates a registry.
- * @throws IllegalArgumentException if two kinds have the same name or path
- */
+     * Creates a registry.
+     *
+     * @throws IllegalArgumentException if two kinds have the same name or path
+     */
     public static KindRegistry of(List<ServedKind> kinds) {
         return new KindRegistry(kinds);
     }
 
     /**
- * Returns the control cluster's registry: Portolan's kinds, the MCS kinds, and the built-in kinds that it propagates.
- */
+     * Returns the control cluster's registry: Portolan's kinds, the MCS kinds, and the built-in
+     * kinds that it propagates.
+     */
     public static KindRegistry federation() {
         return FederationHolder.REGISTRY;
     }
 
     /**
- * Returns a simulated member's registry: the built-in kinds, the MCS kinds, volume snapshots and volume groups.
- */
+     * Returns a simulated member's registry: the built-in kinds, the MCS kinds, volume snapshots
+     * and volume groups.
+     */
     public static KindRegistry member() {
         return MemberHolder.REGISTRY;
     }
 
     /**
- * Returns a copy with the kinds appended, replacing any that are already served.
- * @throws IllegalArgumentException if two of the new kinds have the same name or path
- */
+     * Returns a copy with the kinds appended, replacing any that are already served.
+     *
+     * @throws IllegalArgumentException if two of the new kinds have the same name or path
+     */
     public KindRegistry withKinds(List<ServedKind> additional) {
         List<ServedKind> all = new ArrayList<>(kinds);
         all.removeIf(kind ->
@@ -73,25 +77,19 @@ public final class KindRegistry {
         return new KindRegistry(all);
     }
 
-    /**
- * Returns all kinds in discovery order, with the core group first.
- */
+    /** Returns all kinds in discovery order, with the core group first. */
     public List<ServedKind> kinds() {
         return kinds;
     }
 
-    /**
- * Returns the API groups in discovery order. The core group is {@code ""}.
- */
+    /** Returns the API groups in discovery order. The core group is {@code ""}. */
     public List<String> groups() {
         LinkedHashSet<String> groups = new LinkedHashSet<>();
         kinds.forEach(kind -> groups.add(kind.group()));
         return List.copyOf(groups);
     }
 
-    /**
- * Returns the versions of a group, with the preferred version first.
- */
+    /** Returns the versions of a group, with the preferred version first. */
     public List<String> versions(String group) {
         LinkedHashSet<String> versions = new LinkedHashSet<>();
         kinds.stream()
@@ -100,39 +98,30 @@ public final class KindRegistry {
         return List.copyOf(versions);
     }
 
-    /**
- * Returns the kinds of one group version.
- */
+    /** Returns the kinds of one group version. */
     public List<ServedKind> kinds(String group, String version) {
         return kinds.stream()
                 .filter(kind -> kind.group().equals(group) && kind.version().equals(version))
                 .toList();
     }
 
-    /**
- * Returns the kind served at {@code /apis/GROUP/VERSION/PLURAL}.
- */
+    /** Returns the kind served at {@code /apis/GROUP/VERSION/PLURAL}. */
     public Optional<ServedKind> byPath(String group, String version, String plural) {
-        return Optional.ofNullable(byPath.get(new PathKey(new ResourceType(group, plural), version)));
+        return Optional.ofNullable(
+                byPath.get(new PathKey(new ResourceType(group, plural), version)));
     }
 
-    /**
- * Returns the kind that a manifest's {@code apiVersion} and {@code kind} refer to.
- */
+    /** Returns the kind that a manifest's {@code apiVersion} and {@code kind} refer to. */
     public Optional<ServedKind> byKind(String apiVersion, String kind) {
         return Optional.ofNullable(byName.get(new KindKey(apiVersion, kind)));
     }
 
-    /**
- * Returns the preferred version of a type.
- */
+    /** Returns the preferred version of a type. */
     public Optional<ServedKind> byType(ResourceType type) {
         return Optional.ofNullable(preferred.get(type));
     }
 
-    /**
- * A lazy initialization holder, because loading the schemas is slow.
- */
+    /** A lazy initialization holder, because loading the schemas is slow. */
     private static final class FederationHolder {
         static final KindRegistry REGISTRY = new KindRegistry(FederationKinds.served());
     }

@@ -14,27 +14,29 @@ import java.util.function.Function;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The schemas of the built-in Kubernetes kinds, by definition name such as {@code v1.PodSpec}. They are loaded from a resource that {@code SchemaGenerator}, in this module's tests, generates from the Kubernetes Java client's model classes and a table of merge strategies.
+ * The schemas of the built-in Kubernetes kinds, by definition name such as {@code v1.PodSpec}. They
+ * are loaded from a resource that {@code SchemaGenerator}, in this module's tests, generates from
+ * the Kubernetes Java client's model classes and a table of merge strategies.
  */
 final class KubernetesSchemas {
     static final String RESOURCE = "kubernetes-schemas.json.gz";
     static final String OBJECT_META = "v1.ObjectMeta";
     private static final ObjectNode DEFINITIONS = load();
-    private static final Function<String, Schema> RESOLVER = SchemaReader.cachingResolver(DEFINITIONS);
+    private static final Function<String, Schema> RESOLVER =
+            SchemaReader.cachingResolver(DEFINITIONS);
 
     private KubernetesSchemas() {}
 
     /**
- * Returns the schema of a definition.
- * @throws IllegalArgumentException if the definition does not exist
- */
+     * Returns the schema of a definition.
+     *
+     * @throws IllegalArgumentException if the definition does not exist
+     */
     static Schema schema(String name) {
         return RESOLVER.apply(name);
     }
 
-    /**
- * Returns a copy of a definition's JSON.
- */
+    /** Returns a copy of a definition's JSON. */
     static JsonNode rawDefinition(String name) {
         return DEFINITIONS.required(name).deepCopy();
     }
@@ -43,9 +45,7 @@ final class KubernetesSchemas {
         return DEFINITIONS.path(name).path("description").asText();
     }
 
-    /**
- * Returns a lazy reference to a definition, for use in other schemas.
- */
+    /** Returns a lazy reference to a definition, for use in other schemas. */
     static Schema.Ref ref(String name) {
         return new Schema.Ref(name, () -> schema(name), Optional.empty());
     }

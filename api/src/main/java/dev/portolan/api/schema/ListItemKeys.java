@@ -12,14 +12,17 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Computes the key that identifies an item in a list whose {@code x-kubernetes-list-type} is {@code map} or {@code set}.
+ * Computes the key that identifies an item in a list whose {@code x-kubernetes-list-type} is {@code
+ * map} or {@code set}.
  */
 public final class ListItemKeys {
     private ListItemKeys() {}
 
     /**
- * Returns an item's key. In a set this is the item itself. In a map list it is an object of the key fields, sorted by name and defaulted. Returns a missing node for an atomic list, or if the item has no key field.
- */
+     * Returns an item's key. In a set this is the item itself. In a map list it is an object of the
+     * key fields, sorted by name and defaulted. Returns a missing node for an atomic list, or if
+     * the item has no key field.
+     */
     public static JsonNode keyOf(ArraySchema arraySchema, JsonNode item) {
         return switch (arraySchema.listType()) {
             case SET -> item;
@@ -33,7 +36,8 @@ public final class ListItemKeys {
         for (String name : new TreeSet<>(arraySchema.keys())) {
             JsonNode value = item.path(name);
             if (value.isMissingNode() || value.isNull()) {
-                defaultOf(arraySchema, name).ifPresent(defaultValue -> keys.set(name, defaultValue));
+                defaultOf(arraySchema, name)
+                        .ifPresent(defaultValue -> keys.set(name, defaultValue));
             } else {
                 keys.set(name, value);
             }

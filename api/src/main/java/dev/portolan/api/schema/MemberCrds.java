@@ -31,8 +31,9 @@ public final class MemberCrds {
     }
 
     /**
- * Replaces each {@code $ref} with its target. Sibling keywords, such as a description, override the target's.
- */
+     * Replaces each {@code $ref} with its target. Sibling keywords, such as a description, override
+     * the target's.
+     */
     private static void inlineReferences(JsonNode node) {
         if (node instanceof ObjectNode schema && schema.has("$ref")) {
             JsonNode target = BundledCrds.rawDefinition(schema.remove("$ref").asText());

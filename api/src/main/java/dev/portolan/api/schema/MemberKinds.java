@@ -3,9 +3,7 @@ package dev.portolan.api.schema;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The kinds that a simulated member cluster serves.
- */
+/** The kinds that a simulated member cluster serves. */
 final class MemberKinds {
     private MemberKinds() {}
 

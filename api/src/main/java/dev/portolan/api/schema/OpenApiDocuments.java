@@ -19,32 +19,30 @@ public final class OpenApiDocuments {
     }
 
     /**
- * The serialized OpenAPI document of one group version.
- * @param json UTF-8 bytes, which callers must not modify
- * @param hash the SHA-256 of the bytes, in hexadecimal
- */
+     * The serialized OpenAPI document of one group version.
+     *
+     * @param json UTF-8 bytes, which callers must not modify
+     * @param hash the SHA-256 of the bytes, in hexadecimal
+     */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record RenderedDocument(byte[] json, String hash) {}
 
-    /**
- * Renders all documents, which takes a few hundred milliseconds.
- */
+    /** Renders all documents, which takes a few hundred milliseconds. */
     public static OpenApiDocuments of(KindRegistry registry) {
         Map<String, RenderedDocument> documents = OpenApiRenderer.renderAll(registry);
         return new OpenApiDocuments(OpenApiRenderer.renderIndex(documents), documents);
     }
 
-    /**
- * Returns the body of {@code /openapi/v3} as UTF-8 JSON. Callers must not modify it.
- */
+    /** Returns the body of {@code /openapi/v3} as UTF-8 JSON. Callers must not modify it. */
     public byte[] index() {
         return index;
     }
 
     /**
- * Returns the document of a group version.
- * @param path a path such as {@code api/v1} or {@code apis/apps/v1}
- */
+     * Returns the document of a group version.
+     *
+     * @param path a path such as {@code api/v1} or {@code apis/apps/v1}
+     */
     public Optional<RenderedDocument> document(String path) {
         return Optional.ofNullable(documents.get(path));
     }

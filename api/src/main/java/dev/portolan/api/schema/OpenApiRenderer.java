@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Renders an OpenAPI v3 document for each group version, with the schemas and the paths that kubectl uses to look up a kind.
+ * Renders an OpenAPI v3 document for each group version, with the schemas and the paths that
+ * kubectl uses to look up a kind.
  */
 final class OpenApiRenderer {
     private static final String LIST_META = "v1.ListMeta";
@@ -41,7 +42,8 @@ final class OpenApiRenderer {
                 ObjectNode document =
                         new OpenApiRenderer().renderDocument(registry.kinds(group, version));
                 byte[] json = serialize(document);
-                documents.put(groupVersionPath(group, version), new RenderedDocument(json, sha256(json)));
+                documents.put(
+                        groupVersionPath(group, version), new RenderedDocument(json, sha256(json)));
             }
         }
         return Map.copyOf(documents);
@@ -86,17 +88,18 @@ final class OpenApiRenderer {
         return document;
     }
 
-    /**
- * Returns the referenced definition, ignoring any atomicity override on the reference.
- */
+    /** Returns the referenced definition, ignoring any atomicity override on the reference. */
     private static Schema definition(Schema.Ref ref) {
-        return ref.atomicOverride().isPresent() ? KubernetesSchemas.schema(ref.name()) : ref.resolved();
+        return ref.atomicOverride().isPresent()
+                ? KubernetesSchemas.schema(ref.name())
+                : ref.resolved();
     }
 
     private void addKind(ServedKind kind) {
         ObjectNode schema = writer.write(kind.schema().resolved());
         schema.put("description", kind.description());
-        putGroupVersionKind(kind, kind.kind(), schema.putArray("x-kubernetes-group-version-kind").addObject());
+        putGroupVersionKind(
+                kind, kind.kind(), schema.putArray("x-kubernetes-group-version-kind").addObject());
         schemas.put(kind.definitionName(), schema);
         schemas.put(kind.definitionName() + "List", listSchema(kind));
 
@@ -106,7 +109,12 @@ final class OpenApiRenderer {
                         ? root + "/namespaces/{namespace}/" + kind.plural()
                         : root + "/" + kind.plural();
         ObjectNode collectionPath = paths.putObject(collection);
-        addOperation(kind, collectionPath, "get", "list", List.of("labelSelector", "fieldSelector", "limit"));
+        addOperation(
+                kind,
+                collectionPath,
+                "get",
+                "list",
+                List.of("labelSelector", "fieldSelector", "limit"));
         addOperation(kind, collectionPath, "post", "post", PATCH_PARAMETERS.subList(0, 3));
         ObjectNode objectPath = paths.putObject(collection + "/{name}");
         addOperation(kind, objectPath, "get", "get", List.of());
@@ -133,7 +141,8 @@ final class OpenApiRenderer {
                 .put("$ref", "#/components/schemas/" + kind.definitionName());
         list.putArray("required").add("items");
         String name = kind.names().listKind();
-        putGroupVersionKind(kind, name, list.putArray("x-kubernetes-group-version-kind").addObject());
+        putGroupVersionKind(
+                kind, name, list.putArray("x-kubernetes-group-version-kind").addObject());
         return list;
     }
 
@@ -145,7 +154,8 @@ final class OpenApiRenderer {
             List<String> parameters) {
         ObjectNode operation = path.putObject(method);
         operation.put("x-kubernetes-action", action);
-        putGroupVersionKind(kind, kind.kind(), operation.putObject("x-kubernetes-group-version-kind"));
+        putGroupVersionKind(
+                kind, kind.kind(), operation.putObject("x-kubernetes-group-version-kind"));
         ArrayNode parameterNodes = operation.putArray("parameters");
         parameters.forEach(name -> addParameter(parameterNodes, name));
         if (method.equals("patch")) {
@@ -182,7 +192,8 @@ final class OpenApiRenderer {
                     case "limit" -> "integer";
                     default -> "string";
                 };
-        parameterNodes.addObject()
+        parameterNodes
+                .addObject()
                 .put("name", name)
                 .put("in", "query")
                 .putObject("schema")

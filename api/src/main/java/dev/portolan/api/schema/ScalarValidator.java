@@ -14,18 +14,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * Validates a scalar value against its schema: type, enum, pattern, format and range.
- */
+/** Validates a scalar value against its schema: type, enum, pattern, format and range. */
 final class ScalarValidator {
     /**
- * Prevents a stack overflow: the JDK's regex matcher recurses for each repetition of a group.
- */
+     * Prevents a stack overflow: the JDK's regex matcher recurses for each repetition of a group.
+     */
     private static final int MAX_PATTERN_INPUT_LENGTH = 512;
 
     /**
- * RFC 3339 as Go parses it. Java alone would also accept lower case, longer years and missing seconds.
- */
+     * RFC 3339 as Go parses it. Java alone would also accept lower case, longer years and missing
+     * seconds.
+     */
     private static final Pattern RFC_3339 =
             Pattern.compile(
                     "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?(Z|[+-]\\d\\d:\\d\\d)");
@@ -164,7 +163,9 @@ final class ScalarValidator {
     }
 
     private static Optional<Violation> invalid(JsonNode value, String requirement) {
-        return violation(Cause.FieldValueInvalid, "Invalid value: " + describeValue(value) + ": " + requirement);
+        return violation(
+                Cause.FieldValueInvalid,
+                "Invalid value: " + describeValue(value) + ": " + requirement);
     }
 
     private static Optional<Violation> violation(Cause cause, String message) {

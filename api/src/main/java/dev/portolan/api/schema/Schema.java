@@ -14,27 +14,29 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * A Kubernetes structural schema: the type of a value, and the merge strategy of its lists and maps. Immutable; may be recursive through {@link Ref}.
- * @see <a href="https://kubernetes.io/docs/reference/using-api/server-side-apply/#merge-strategy">Merge strategy</a>
+ * A Kubernetes structural schema: the type of a value, and the merge strategy of its lists and
+ * maps. Immutable; may be recursive through {@link Ref}.
+ *
+ * @see <a
+ *     href="https://kubernetes.io/docs/reference/using-api/server-side-apply/#merge-strategy">Merge
+ *     strategy</a>
  */
 public sealed interface Schema {
-    /**
- * Returns this schema, or its target if it is a reference. Never returns a {@link Ref}.
- */
+    /** Returns this schema, or its target if it is a reference. Never returns a {@link Ref}. */
     default Schema resolved() {
         return this;
     }
 
-    /**
- * Returns true if server-side apply owns and replaces the value as a whole.
- */
+    /** Returns true if server-side apply owns and replaces the value as a whole. */
     boolean isAtomic();
 
     /**
- * The schema of a string, number or boolean.
- * @param format the OpenAPI format, such as {@code date-time}, {@code int64} or {@code byte}; may be empty
- * @param enumValues the permitted values; empty to permit any
- */
+     * The schema of a string, number or boolean.
+     *
+     * @param format the OpenAPI format, such as {@code date-time}, {@code int64} or {@code byte};
+     *     may be empty
+     * @param enumValues the permitted values; empty to permit any
+     */
     record Scalar(
             Type type,
             String format,
@@ -56,9 +58,7 @@ public sealed interface Schema {
             enumValues = List.copyOf(enumValues);
         }
 
-        /**
- * Returns a scalar schema that constrains only the type.
- */
+        /** Returns a scalar schema that constrains only the type. */
         public static Scalar of(Type type) {
             return new Scalar(
                     type, "", List.of(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -71,10 +71,12 @@ public sealed interface Schema {
     }
 
     /**
- * The schema of a JSON object.
- * @param fields the declared fields, in declaration order
- * @param additionalProperties the schema of undeclared fields; if empty, they count as unknown fields
- */
+     * The schema of a JSON object.
+     *
+     * @param fields the declared fields, in declaration order
+     * @param additionalProperties the schema of undeclared fields; if empty, they count as unknown
+     *     fields
+     */
     record ObjectSchema(
             SequencedMap<String, SchemaField> fields,
             SequencedSet<String> required,
@@ -86,17 +88,13 @@ public sealed interface Schema {
             required = Collections.unmodifiableSequencedSet(new LinkedHashSet<>(required));
         }
 
-        /**
- * Returns the schema of a map with arbitrary keys.
- */
+        /** Returns the schema of a map with arbitrary keys. */
         public static ObjectSchema map(Schema values, boolean atomic) {
             return new ObjectSchema(
                     new LinkedHashMap<>(), new LinkedHashSet<>(), Optional.of(values), atomic);
         }
 
-        /**
- * Returns the schema of a declared or additional field, or empty for an unknown field.
- */
+        /** Returns the schema of a declared or additional field, or empty for an unknown field. */
         public Optional<Schema> field(String name) {
             SchemaField field = fields.get(name);
             return field == null ? additionalProperties : Optional.of(field.schema());
@@ -104,25 +102,18 @@ public sealed interface Schema {
     }
 
     /**
- * The schema of a JSON array.
- * @param keys the fields that identify an item, for {@link ListType#MAP} only
- */
+     * The schema of a JSON array.
+     *
+     * @param keys the fields that identify an item, for {@link ListType#MAP} only
+     */
     record ArraySchema(Schema items, ListType listType, List<String> keys) implements Schema {
-        /**
- * The values of {@code x-kubernetes-list-type}.
- */
+        /** The values of {@code x-kubernetes-list-type}. */
         public enum ListType {
-            /**
- * The list is replaced as a whole.
- */
+            /** The list is replaced as a whole. */
             ATOMIC,
-            /**
- * The items are unique scalars.
- */
+            /** The items are unique scalars. */
             SET,
-            /**
- * The items are objects, identified by their key fields.
- */
+            /** The items are objects, identified by their key fields. */
             MAP
         }
 
@@ -141,14 +132,14 @@ public sealed interface Schema {
     }
 
     /**
- * A schema that accepts any JSON value.
- * @param isAtomic true if the value is owned as a whole; otherwise its objects are granular and its lists are atomic
- */
+     * A schema that accepts any JSON value.
+     *
+     * @param isAtomic true if the value is owned as a whole; otherwise its objects are granular and
+     *     its lists are atomic
+     */
     record Any(boolean isAtomic) implements Schema {}
 
-    /**
- * A lazily resolved reference ({@code $ref}) to a named definition.
- */
+    /** A lazily resolved reference ({@code $ref}) to a named definition. */
     final class Ref implements Schema {
         private final String name;
         private final Supplier<Schema> target;
@@ -156,9 +147,9 @@ public sealed interface Schema {
         private volatile @Nullable Schema resolved;
 
         /**
- * @param target supplies the definition on first use
- * @param atomicOverride if present, overrides whether the definition is atomic
- */
+         * @param target supplies the definition on first use
+         * @param atomicOverride if present, overrides whether the definition is atomic
+         */
         public Ref(String name, Supplier<Schema> target, Optional<Boolean> atomicOverride) {
             this.name = name;
             this.target = target;
@@ -169,9 +160,7 @@ public sealed interface Schema {
             return name;
         }
 
-        /**
- * Returns the atomicity that this reference sets in place of its definition's, if any.
- */
+        /** Returns the atomicity that this reference sets in place of its definition's, if any. */
         public Optional<Boolean> atomicOverride() {
             return atomicOverride;
         }
@@ -181,7 +170,8 @@ public sealed interface Schema {
             Schema result = resolved;
             if (result == null) {
                 result =
-                        atomicOverride.map(override -> withAtomicity(target.get().resolved(), override))
+                        atomicOverride
+                                .map(override -> withAtomicity(target.get().resolved(), override))
                                 .orElseGet(() -> target.get().resolved());
                 resolved = result;
             }
@@ -190,9 +180,17 @@ public sealed interface Schema {
 
         private static Schema withAtomicity(Schema schema, boolean atomic) {
             return switch (schema) {
-                case ObjectSchema original -> new ObjectSchema(original.fields(), original.required(), original.additionalProperties(), atomic);
+                case ObjectSchema original ->
+                        new ObjectSchema(
+                                original.fields(),
+                                original.required(),
+                                original.additionalProperties(),
+                                atomic);
                 case ArraySchema original ->
-                        atomic ? new ArraySchema(original.items(), ArraySchema.ListType.ATOMIC, List.of()) : original;
+                        atomic
+                                ? new ArraySchema(
+                                        original.items(), ArraySchema.ListType.ATOMIC, List.of())
+                                : original;
                 case Any ignored -> new Any(atomic);
                 case Scalar scalar -> scalar;
                 case Ref ref -> withAtomicity(ref.resolved(), atomic);
@@ -206,7 +204,9 @@ public sealed interface Schema {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Ref ref && name.equals(ref.name) && atomicOverride.equals(ref.atomicOverride);
+            return other instanceof Ref ref
+                    && name.equals(ref.name)
+                    && atomicOverride.equals(ref.atomicOverride);
         }
 
         @Override

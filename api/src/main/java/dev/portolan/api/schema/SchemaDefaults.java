@@ -11,24 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Schema-driven defaulting and pruning, applied to an object before it is stored.
- */
+/** Schema-driven defaulting and pruning, applied to an object before it is stored. */
 public final class SchemaDefaults {
     private SchemaDefaults() {}
 
     /**
- * Returns the object with defaults for absent fields whose parent exists. Built-in Kubernetes kinds are returned unchanged, because they are propagated to member clusters as authored.
- */
+     * Returns the object with defaults for absent fields whose parent exists. Built-in Kubernetes
+     * kinds are returned unchanged, because they are propagated to member clusters as authored.
+     */
     public static Document apply(ServedKind kind, Document object) {
         return kind.origin() == ServedKind.Origin.CUSTOM
                 ? object.edit(root -> applyDefaults(kind.schema(), root))
                 : object;
     }
 
-    /**
- * Returns the object without the fields that its schema does not define.
- */
+    /** Returns the object without the fields that its schema does not define. */
     public static Document prune(ServedKind kind, Document object) {
         return object.edit(root -> prune(kind.schema(), root));
     }
@@ -49,11 +46,15 @@ public final class SchemaDefaults {
                 .forEach((name, field) -> {
                     JsonNode value = object.path(name);
                     if (value.isMissingNode() || value.isNull()) {
-                        field.defaultValue().ifPresent(defaultValue -> object.set(name, defaultValue.deepCopy()));
+                        field.defaultValue()
+                                .ifPresent(
+                                        defaultValue -> object.set(name, defaultValue.deepCopy()));
                     }
                 });
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
-            objectSchema.field(entry.getKey()).ifPresent(field -> applyDefaults(field, entry.getValue()));
+            objectSchema
+                    .field(entry.getKey())
+                    .ifPresent(field -> applyDefaults(field, entry.getValue()));
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 
 /**
  * A declared property of an object schema.
+ *
  * @param description the text that {@code kubectl explain} shows; may be empty
  * @param defaultValue the value of the field if it is absent
  * @param mergeRule the field's strategic merge patch behavior
@@ -17,10 +18,12 @@ public record SchemaField(
     }
 
     /**
- * The strategic merge patch behavior of a list or an object.
- * @param retainsKeys true if clients send the {@code $retainKeys} directive for the field
- * @param mergeKey the field that identifies an item of a merged list; empty for a list of scalars
- */
+     * The strategic merge patch behavior of a list or an object.
+     *
+     * @param retainsKeys true if clients send the {@code $retainKeys} directive for the field
+     * @param mergeKey the field that identifies an item of a merged list; empty for a list of
+     *     scalars
+     */
     public record MergeRule(Strategy strategy, boolean retainsKeys, String mergeKey) {
         /** No rule: objects are merged, lists are replaced. */
         public static final MergeRule NONE = new MergeRule(Strategy.DEFAULT, false, "");
@@ -28,13 +31,9 @@ public record SchemaField(
         public enum Strategy {
             /** Objects are merged, lists are replaced. */
             DEFAULT,
-            /**
- * Objects and lists are merged.
- */
+            /** Objects and lists are merged. */
             MERGE,
-            /**
- * Objects and lists are replaced.
- */
+            /** Objects and lists are replaced. */
             REPLACE
         }
     }

@@ -3,10 +3,10 @@ package dev.portolan.api.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.SchemaField.MergeRule;
-import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
+import dev.portolan.api.schema.Schema.Scalar;
+import dev.portolan.api.schema.SchemaField.MergeRule;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -21,23 +21,26 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Parses a {@link Schema} from OpenAPI v3 with the Kubernetes extensions that CustomResourceDefinitions use, such as {@code x-kubernetes-list-type}.
+ * Parses a {@link Schema} from OpenAPI v3 with the Kubernetes extensions that
+ * CustomResourceDefinitions use, such as {@code x-kubernetes-list-type}.
  */
 final class SchemaReader {
     private static final String REF_PREFIX = "#/components/schemas/";
     private final Function<String, Schema> resolver;
 
     /**
- * @param resolver looks up a schema by definition name; called when a reference is first resolved
- */
+     * @param resolver looks up a schema by definition name; called when a reference is first
+     *     resolved
+     */
     SchemaReader(Function<String, Schema> resolver) {
         this.resolver = resolver;
     }
 
     /**
- * Parses a schema.
- * @throws IllegalArgumentException if {@code node} is not a structural schema
- */
+     * Parses a schema.
+     *
+     * @throws IllegalArgumentException if {@code node} is not a structural schema
+     */
     Schema read(JsonNode node) {
         if (node.has("$ref")) {
             return readRef(node.get("$ref").asText(), node);
@@ -155,7 +158,8 @@ final class SchemaReader {
     }
 
     private static MergeRule mergeRule(JsonNode node) {
-        List<String> strategies = List.of(node.path("x-kubernetes-patch-strategy").asText().split(","));
+        List<String> strategies =
+                List.of(node.path("x-kubernetes-patch-strategy").asText().split(","));
         MergeRule.Strategy strategy =
                 strategies.contains("merge")
                         ? MergeRule.Strategy.MERGE
@@ -176,9 +180,7 @@ final class SchemaReader {
         return node.path("x-kubernetes-preserve-unknown-fields").asBoolean();
     }
 
-    /**
- * Returns a thread-safe lookup by name that parses each definition on first use.
- */
+    /** Returns a thread-safe lookup by name that parses each definition on first use. */
     static Function<String, Schema> cachingResolver(ObjectNode schemas) {
         Map<String, Schema> cache = new ConcurrentHashMap<>();
         return new Function<>() {

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
+import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.ValidationReport.Cause;
 import dev.portolan.api.schema.ValidationReport.Problem;
 
@@ -17,17 +17,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Validates an object against its schema and reports all problems together. A null field counts as absent, as in Kubernetes. Has no side effects.
+ * Validates an object against its schema and reports all problems together. A null field counts as
+ * absent, as in Kubernetes. Has no side effects.
  */
 public final class SchemaValidator {
-    /**
- * The maximum number of problems in a report, and separately of unknown fields.
- */
+    /** The maximum number of problems in a report, and separately of unknown fields. */
     public static final int MAX_PROBLEMS = 100;
 
-    /**
- * Controllers copy these maps into hash tables that take quadratic time for colliding keys.
- */
+    /** Controllers copy these maps into hash tables that take quadratic time for colliding keys. */
     private static final Set<String> SIZE_LIMITED_MAPS =
             Set.of(
                     "labels",
@@ -45,9 +42,7 @@ public final class SchemaValidator {
 
     private SchemaValidator() {}
 
-    /**
- * Returns the unknown fields and invalid values in {@code value}.
- */
+    /** Returns the unknown fields and invalid values in {@code value}. */
     public static ValidationReport validate(Schema schema, JsonNode value) {
         SchemaValidator validator = new SchemaValidator();
         validator.check(schema, value, FieldPath.ROOT);
@@ -58,7 +53,8 @@ public final class SchemaValidator {
         switch (schema.resolved()) {
             case Scalar scalar ->
                     ScalarValidator.validate(scalar, value)
-                            .ifPresent(violation -> addProblem(path, violation.cause(), violation.message()));
+                            .ifPresent(violation ->
+                                    addProblem(path, violation.cause(), violation.message()));
             case ObjectSchema objectSchema -> checkObject(objectSchema, value, path);
             case ArraySchema arraySchema -> checkList(arraySchema, value, path);
             case Schema.Any ignored -> {}
@@ -68,7 +64,10 @@ public final class SchemaValidator {
 
     private void checkObject(ObjectSchema objectSchema, JsonNode value, FieldPath path) {
         if (!(value instanceof ObjectNode object)) {
-            addProblem(path, Cause.FieldValueTypeInvalid, ScalarValidator.typeMessage("an object", value));
+            addProblem(
+                    path,
+                    Cause.FieldValueTypeInvalid,
+                    ScalarValidator.typeMessage("an object", value));
             return;
         }
         boolean isMap = objectSchema.fields().isEmpty();
@@ -98,7 +97,10 @@ public final class SchemaValidator {
 
     private void checkList(ArraySchema arraySchema, JsonNode value, FieldPath path) {
         if (!(value instanceof ArrayNode array)) {
-            addProblem(path, Cause.FieldValueTypeInvalid, ScalarValidator.typeMessage("a list", value));
+            addProblem(
+                    path,
+                    Cause.FieldValueTypeInvalid,
+                    ScalarValidator.typeMessage("a list", value));
             return;
         }
         for (int i = 0; i < array.size(); i++) {

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
+import dev.portolan.api.schema.Schema.Scalar;
 
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -19,8 +19,8 @@ final class SchemaWriter {
     private final Consumer<Schema.Ref> onReference;
 
     /**
- * @param onReference called for each reference that is written
- */
+     * @param onReference called for each reference that is written
+     */
     SchemaWriter(Consumer<Schema.Ref> onReference) {
         this.onReference = onReference;
     }
@@ -66,13 +66,16 @@ final class SchemaWriter {
         if (!objectSchema.required().isEmpty()) {
             addAll(node.putArray("required"), objectSchema.required());
         }
-        objectSchema.additionalProperties().ifPresent(values -> writeAdditionalProperties(objectSchema, values, node));
+        objectSchema
+                .additionalProperties()
+                .ifPresent(values -> writeAdditionalProperties(objectSchema, values, node));
         if (objectSchema.isAtomic()) {
             node.put("x-kubernetes-map-type", "atomic");
         }
     }
 
-    private void writeAdditionalProperties(ObjectSchema objectSchema, Schema values, ObjectNode node) {
+    private void writeAdditionalProperties(
+            ObjectSchema objectSchema, Schema values, ObjectNode node) {
         if (!(values instanceof Schema.Any)) {
             node.set("additionalProperties", write(values));
         } else if (!objectSchema.isAtomic()) {

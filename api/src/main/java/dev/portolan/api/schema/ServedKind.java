@@ -1,10 +1,9 @@
 package dev.portolan.api.schema;
 
-import dev.portolan.api.schema.column.PrinterColumn;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
+import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -13,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One version of a kind that an API server serves, with its discovery information, schema and printer columns.
+ * One version of a kind that an API server serves, with its discovery information, schema and
+ * printer columns.
+ *
  * @param type the API group and plural name
  * @param names the singular name, short names, categories and list kind
  * @param namespaced true if the objects are namespace-scoped
@@ -38,24 +39,25 @@ public record ServedKind(
         String description,
         Schema schema) {
 
-    /**
- * The source of a kind's schema, which determines patching and defaulting.
- */
+    /** The source of a kind's schema, which determines patching and defaulting. */
     public enum Origin {
         /**
- * A built-in Kubernetes kind. Supports all patch types, and is stored without schema defaults.
- */
+         * A built-in Kubernetes kind. Supports all patch types, and is stored without schema
+         * defaults.
+         */
         BUILT_IN,
         /**
- * A kind defined by a CRD. Does not support strategic merge patch, and is stored with schema defaults.
- */
+         * A kind defined by a CRD. Does not support strategic merge patch, and is stored with
+         * schema defaults.
+         */
         CUSTOM
     }
 
     /**
- * The alternative names of a kind.
- * @param categories the kubectl categories that include the kind, such as {@code all}
- */
+     * The alternative names of a kind.
+     *
+     * @param categories the kubectl categories that include the kind, such as {@code all}
+     */
     public record Names(
             String singular, List<String> shortNames, List<String> categories, String listKind) {
         public Names {
@@ -65,9 +67,11 @@ public record ServedKind(
     }
 
     /**
- * The field paths behind the {@code scale} subresource, such as {@code .spec.replicas}.
- * @param labelSelector the path of the selector, which may be a string or an object; empty if there is none
- */
+     * The field paths behind the {@code scale} subresource, such as {@code .spec.replicas}.
+     *
+     * @param labelSelector the path of the selector, which may be a string or an object; empty if
+     *     there is none
+     */
     public record ScalePaths(String specReplicas, String statusReplicas, String labelSelector) {}
 
     public ServedKind {
@@ -82,9 +86,7 @@ public record ServedKind(
         return type.plural();
     }
 
-    /**
- * Returns the group version, such as {@code apps/v1}, or {@code v1} for the core group.
- */
+    /** Returns the group version, such as {@code apps/v1}, or {@code v1} for the core group. */
     public String apiVersion() {
         return group().isEmpty() ? version : group() + "/" + version;
     }
@@ -94,8 +96,9 @@ public record ServedKind(
     }
 
     /**
- * Returns an object's table row, in column order. A cell that cannot be computed contains the error.
- */
+     * Returns an object's table row, in column order. A cell that cannot be computed contains the
+     * error.
+     */
     public List<JsonNode> cells(Document object, Instant now) {
         return columns.stream().map(column -> cell(column, object, now)).toList();
     }

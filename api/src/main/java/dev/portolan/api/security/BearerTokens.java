@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The static bearer tokens and their identities. Stores only SHA-256 digests, so that neither a memory dump nor lookup timing reveals a token. Thread-safe.
+ * The static bearer tokens and their identities. Stores only SHA-256 digests, so that neither a
+ * memory dump nor lookup timing reveals a token. Thread-safe.
  */
 public final class BearerTokens {
     public static final BearerTokens NONE = new BearerTokens(Map.of());
@@ -24,9 +25,7 @@ public final class BearerTokens {
                                         entry -> digest(entry.getKey()), Map.Entry::getValue));
     }
 
-    /**
- * Replaces all tokens atomically. Requests in flight are not interrupted.
- */
+    /** Replaces all tokens atomically. Requests in flight are not interrupted. */
     public void replaceWith(BearerTokens other) {
         if (equals(NONE)) {
             throw new IllegalStateException("BearerTokens.NONE cannot be modified");

@@ -39,8 +39,9 @@ import java.util.Date;
 import java.util.List;
 
 /**
- * The certificate authority of a control cluster or a member cluster. Issues server, client, node and agent certificates. Its key is stored in a directory or only in memory.
- * 
+ * The certificate authority of a control cluster or a member cluster. Issues server, client, node
+ * and agent certificates. Its key is stored in a directory or only in memory.
+ *
  * <p>Thread-safe. Generating a client key takes about 100 ms.
  */
 public final class CertificateAuthority {
@@ -48,19 +49,13 @@ public final class CertificateAuthority {
     private static final Duration ISSUED_VALIDITY = Duration.ofDays(365);
     private static final Duration AGENT_VALIDITY = Duration.ofDays(90);
 
-    /**
- * Certificates are backdated by this amount, for clients whose clocks are behind.
- */
+    /** Certificates are backdated by this amount, for clients whose clocks are behind. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
     private enum KeyType {
-        /**
- * Used for authorities and servers. Generating a key takes a few milliseconds.
- */
+        /** Used for authorities and servers. Generating a key takes a few milliseconds. */
         EC("EC", 256),
-        /**
- * Used for clients, because some client libraries read only RSA keys.
- */
+        /** Used for clients, because some client libraries read only RSA keys. */
         RSA("RSA", 2048);
 
         private final String algorithm;
@@ -84,9 +79,7 @@ public final class CertificateAuthority {
         this.clock = clock;
     }
 
-    /**
- * Creates a self-signed certificate authority that is not persisted.
- */
+    /** Creates a self-signed certificate authority that is not persisted. */
     public static CertificateAuthority inMemory(String name, InstantSource clock) {
         KeyPair keyPair = generateKeyPair(KeyType.EC);
         X500Name subject = new X500Name("CN=" + name);
@@ -107,25 +100,35 @@ public final class CertificateAuthority {
             return new CertificateAuthority(
                     sign(builder, keyPair.getPrivate()), keyPair.getPrivate(), clock);
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
-            throw new CertificateAuthorityException("cannot create the certificate authority " + name, e);
+            throw new CertificateAuthorityException(
+                    "cannot create the certificate authority " + name, e);
         }
     }
 
     /**
- * Loads {@code ca.crt} and {@code ca.key} from a directory, or creates them with owner-only permissions if neither exists.
- * @throws CertificateAuthorityException if only one of the files exists, or a file cannot be read or written
- */
-    public static CertificateAuthority loadOrCreate(Path directory, String name, InstantSource clock) {
+     * Loads {@code ca.crt} and {@code ca.key} from a directory, or creates them with owner-only
+     * permissions if neither exists.
+     *
+     * @throws CertificateAuthorityException if only one of the files exists, or a file cannot be
+     *     read or written
+     */
+    public static CertificateAuthority loadOrCreate(
+            Path directory, String name, InstantSource clock) {
         Path certificateFile = directory.resolve("ca.crt");
         Path keyFile = directory.resolve("ca.key");
         boolean hasCertificate = Files.exists(certificateFile);
         if (hasCertificate != Files.exists(keyFile)) {
             throw new CertificateAuthorityException(
-                    (hasCertificate ? keyFile : certificateFile) + " is missing although " + (hasCertificate ? certificateFile : keyFile) + " exists: restore it, or remove both to create a new certificate authority");
+                    (hasCertificate ? keyFile : certificateFile)
+                            + " is missing although "
+                            + (hasCertificate ? certificateFile : keyFile)
+                            + " exists: restore it, or remove both to create a new certificate"
+                            + " authority");
         }
         if (hasCertificate) {
             return new CertificateAuthority(
-                    Pem.parseCertificates(certificateFile.toString(), PrivateFiles.read(certificateFile))
+                    Pem.parseCertificates(
+                                    certificateFile.toString(), PrivateFiles.read(certificateFile))
                             .getFirst(),
                     Pem.parsePrivateKey(keyFile.toString(), PrivateFiles.read(keyFile)),
                     clock);
@@ -136,17 +139,16 @@ public final class CertificateAuthority {
         return created;
     }
 
-    /**
- * Returns the CA certificate that clients must trust, as PEM.
- */
+    /** Returns the CA certificate that clients must trust, as PEM. */
     public String certificatePem() {
         return Pem.encode(certificate);
     }
 
     /**
- * Issues a server certificate.
- * @param names the server's host names and IP addresses; the first becomes the common name
- */
+     * Issues a server certificate.
+     *
+     * @param names the server's host names and IP addresses; the first becomes the common name
+     */
     public IssuedCertificate issueServer(List<String> names) {
         X500Name subject =
                 new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, names.getFirst()).build();
@@ -162,9 +164,11 @@ public final class CertificateAuthority {
     }
 
     /**
- * Issues a certificate for mutual TLS between peers such as control nodes, valid for both server and client authentication.
- * @param name the peer's identity, which becomes the only subject alternative name
- */
+     * Issues a certificate for mutual TLS between peers such as control nodes, valid for both
+     * server and client authentication.
+     *
+     * @param name the peer's identity, which becomes the only subject alternative name
+     */
     public IssuedCertificate issueNode(URI name) {
         return issue(
                 KeyType.EC,
@@ -176,9 +180,7 @@ public final class CertificateAuthority {
                 new GeneralName(GeneralName.uniformResourceIdentifier, name.toString()));
     }
 
-    /**
- * Issues a client certificate with the user as common name and the groups as organizations.
- */
+    /** Issues a client certificate with the user as common name and the groups as organizations. */
     public IssuedCertificate issueClient(UserIdentity identity) {
         X500NameBuilder subject =
                 new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, identity.user());
@@ -188,8 +190,9 @@ public final class CertificateAuthority {
     }
 
     /**
- * Issues a PEM client certificate for the key of a member's agent. The Kubernetes API, gRPC and Raft peers all reject its name, {@code portolan://members/NAME/agent}.
- */
+     * Issues a PEM client certificate for the key of a member's agent. The Kubernetes API, gRPC and
+     * Raft peers all reject its name, {@code portolan://members/NAME/agent}.
+     */
     public String issueAgent(ClusterName member, PublicKey agentKey) {
         return signCertificate(
                 agentKey,
@@ -202,8 +205,9 @@ public final class CertificateAuthority {
     }
 
     /**
- * Returns true after two thirds of an issued certificate's lifetime, or if the clock is before its start.
- */
+     * Returns true after two thirds of an issued certificate's lifetime, or if the clock is before
+     * its start.
+     */
     boolean isDueForRenewal(X509Certificate issued) {
         Instant now = clock.instant();
         return now.isBefore(issued.getNotBefore().toInstant())
@@ -218,7 +222,8 @@ public final class CertificateAuthority {
             GeneralName... alternativeNames) {
         KeyPair keyPair = generateKeyPair(keyType);
         return new IssuedCertificate(
-                signCertificate(keyPair.getPublic(), ISSUED_VALIDITY, subject, purposes, alternativeNames),
+                signCertificate(
+                        keyPair.getPublic(), ISSUED_VALIDITY, subject, purposes, alternativeNames),
                 Pem.encode(keyPair.getPrivate()));
     }
 
@@ -250,7 +255,9 @@ public final class CertificateAuthority {
                     new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate));
             if (alternativeNames.length > 0) {
                 builder.addExtension(
-                        Extension.subjectAlternativeName, false, new GeneralNames(alternativeNames));
+                        Extension.subjectAlternativeName,
+                        false,
+                        new GeneralNames(alternativeNames));
             }
             return Pem.encode(sign(builder, key));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {

@@ -1,7 +1,8 @@
 package dev.portolan.api.security;
 
 /**
- * Thrown when a certificate, key or kubeconfig cannot be read, created or written. The message names the file, if there is one.
+ * Thrown when a certificate, key or kubeconfig cannot be read, created or written. The message
+ * names the file, if there is one.
  */
 public final class CertificateAuthorityException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 public final class CertificateFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
 
-    private record LoadedCertificate(IssuedCertificate pem, TlsIdentity identity, Set<String> dnsNames) {}
+    private record LoadedCertificate(
+            IssuedCertificate pem, TlsIdentity identity, Set<String> dnsNames) {}
 
     private final Path certificateFile;
     private final Path keyFile;
@@ -35,9 +36,11 @@ public final class CertificateFiles {
     }
 
     /**
- * Reloads the files. Blocks on I/O.
- * @throws CertificateAuthorityException if they are unusable, for example if only one has been replaced so far; the previous pair stays in use
- */
+     * Reloads the files. Blocks on I/O.
+     *
+     * @throws CertificateAuthorityException if they are unusable, for example if only one has been
+     *     replaced so far; the previous pair stays in use
+     */
     public void reload() {
         IssuedCertificate pem = read();
         if (!pem.equals(loaded.pem())) {
@@ -60,7 +63,8 @@ public final class CertificateFiles {
     }
 
     private IssuedCertificate read() {
-        return new IssuedCertificate(PrivateFiles.read(certificateFile), PrivateFiles.read(keyFile));
+        return new IssuedCertificate(
+                PrivateFiles.read(certificateFile), PrivateFiles.read(keyFile));
     }
 
     private LoadedCertificate parse(IssuedCertificate pem) {

@@ -3,7 +3,9 @@ package dev.portolan.api.security;
 import dev.portolan.model.net.TlsIdentity;
 
 /**
- * A certificate and its private key, as PEM text. {@link CertificateAuthority} issues PKCS#8 keys: RSA for clients, which all common libraries read, and P-256 for servers.
+ * A certificate and its private key, as PEM text. {@link CertificateAuthority} issues PKCS#8 keys:
+ * RSA for clients, which all common libraries read, and P-256 for servers.
+ *
  * @param certificatePem the leaf certificate, followed by any intermediates
  * @param privateKeyPem the private key, which must be kept secret
  */
@@ -14,9 +16,7 @@ public record IssuedCertificate(String certificatePem, String privateKeyPem) {
         return TlsIdentity.parse(where, certificatePem, privateKeyPem);
     }
 
-    /**
- * Omits the private key, so that it cannot reach a log.
- */
+    /** Omits the private key, so that it cannot reach a log. */
     @Override
     public String toString() {
         return "IssuedCertificate[" + certificatePem.length() + " characters of PEM, key hidden]";

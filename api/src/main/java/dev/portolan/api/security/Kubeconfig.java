@@ -6,14 +6,14 @@ import java.util.Base64;
 
 /**
  * A generated kubeconfig with one cluster, user and context.
+ *
  * @param name the name of the cluster, the user and the context
  * @param server the server URL, {@code https://host:port}
  * @param caCertificatePem the certificate of the authority that signed the server's certificate
  */
-public record Kubeconfig(String name, String server, String caCertificatePem, Credentials credentials) {
-    /**
- * The user's credentials: a bearer token or a client certificate.
- */
+public record Kubeconfig(
+        String name, String server, String caCertificatePem, Credentials credentials) {
+    /** The user's credentials: a bearer token or a client certificate. */
     public sealed interface Credentials {}
 
     public record Token(String token) implements Credentials {
@@ -25,9 +25,7 @@ public record Kubeconfig(String name, String server, String caCertificatePem, Cr
 
     public record ClientCertificate(IssuedCertificate certificate) implements Credentials {}
 
-    /**
- * Returns the content of the kubeconfig file.
- */
+    /** Returns the content of the kubeconfig file. */
     public String toYaml() {
         return """
         apiVersion: v1
@@ -52,9 +50,10 @@ public record Kubeconfig(String name, String server, String caCertificatePem, Cr
     }
 
     /**
- * Writes the kubeconfig to a file that only its owner can read.
- * @throws CertificateAuthorityException if the file cannot be written
- */
+     * Writes the kubeconfig to a file that only its owner can read.
+     *
+     * @throws CertificateAuthorityException if the file cannot be written
+     */
     public void write(Path file) {
         PrivateFiles.write(file, toYaml());
     }

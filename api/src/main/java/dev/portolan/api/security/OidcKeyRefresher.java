@@ -39,7 +39,8 @@ final class OidcKeyRefresher implements AutoCloseable {
 
     private final String issuer;
     private final HttpClient http;
-    private final BlockingQueue<Runnable> pendingCallbacks = new LinkedBlockingQueue<>(MAX_WAITING_REQUESTS);
+    private final BlockingQueue<Runnable> pendingCallbacks =
+            new LinkedBlockingQueue<>(MAX_WAITING_REQUESTS);
     private final Thread thread = Thread.ofVirtual().name("oidc-keys").unstarted(this::run);
     private volatile JWKSet keys = new JWKSet();
 
@@ -51,7 +52,8 @@ final class OidcKeyRefresher implements AutoCloseable {
                         .followRedirects(HttpClient.Redirect.NORMAL);
         options.caFile()
                 .ifPresent(file ->
-                        builder.sslContext(Pem.sslContextTrusting(file.toString(), PrivateFiles.read(file))));
+                        builder.sslContext(
+                                Pem.sslContextTrusting(file.toString(), PrivateFiles.read(file))));
         http = builder.build();
         thread.start();
     }
@@ -61,8 +63,9 @@ final class OidcKeyRefresher implements AutoCloseable {
     }
 
     /**
- * Requests a fetch and runs the callback after it, even if it fails. Returns false if too many callbacks are pending.
- */
+     * Requests a fetch and runs the callback after it, even if it fails. Returns false if too many
+     * callbacks are pending.
+     */
     boolean refresh(Runnable callback) {
         return pendingCallbacks.offer(callback);
     }
@@ -76,7 +79,9 @@ final class OidcKeyRefresher implements AutoCloseable {
                 callbacks.forEach(Runnable::run);
                 callbacks.clear();
                 Thread.sleep(MIN_FETCH_INTERVAL);
-                Optional.ofNullable(pendingCallbacks.poll(REFRESH_INTERVAL.toSeconds(), TimeUnit.SECONDS))
+                Optional.ofNullable(
+                                pendingCallbacks.poll(
+                                        REFRESH_INTERVAL.toSeconds(), TimeUnit.SECONDS))
                         .ifPresent(callbacks::add);
             }
         } catch (InterruptedException e) {

@@ -8,7 +8,9 @@ import java.util.Optional;
 
 /**
  * The OpenID Connect settings, with the meaning of kube-apiserver's {@code --oidc-*} flags.
- * @param caFile a PEM file with the issuer's certificate authorities; empty to use the system trust store
+ *
+ * @param caFile a PEM file with the issuer's certificate authorities; empty to use the system trust
+ *     store
  * @param usernamePrefix prepended literally to user names; empty for no prefix
  * @param signingAlgorithms the JOSE names of the accepted asymmetric algorithms
  */

@@ -54,16 +54,15 @@ public final class OidcTokenVerifier implements AutoCloseable {
         processor.setJWTClaimsSetVerifier((claims, _) -> checkClaims(claims));
     }
 
-    /**
- * Verifies a token. Returns empty if it is not a signed JWT from this issuer.
- */
+    /** Verifies a token. Returns empty if it is not a signed JWT from this issuer. */
     Optional<AuthenticationResult> authenticate(String token) {
         return parse(token).map(this::verify);
     }
 
     /**
- * Requests a key refresh if the token's key is unknown. Returns true if the callback will run after that refresh.
- */
+     * Requests a key refresh if the token's key is unknown. Returns true if the callback will run
+     * after that refresh.
+     */
     boolean refreshKeysIfUnknown(String token, Runnable callback) {
         return parse(token).filter(this::lacksKey).isPresent() && keyRefresher.refresh(callback);
     }

@@ -9,16 +9,15 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/**
- * Writes files that hold secrets, atomically and with owner-only permissions.
- */
+/** Writes files that hold secrets, atomically and with owner-only permissions. */
 public final class PrivateFiles {
     private PrivateFiles() {}
 
     /**
- * Replaces the file durably, and creates its directory if needed.
- * @throws CertificateAuthorityException naming the file, if it cannot be written
- */
+     * Replaces the file durably, and creates its directory if needed.
+     *
+     * @throws CertificateAuthorityException naming the file, if it cannot be written
+     */
     public static void write(Path file, String text) {
         Path parent = file.toAbsolutePath().getParent();
         if (parent == null) {
@@ -33,7 +32,8 @@ public final class PrivateFiles {
                             ".new",
                             PosixFilePermissions.asFileAttribute(
                                     PosixFilePermissions.fromString("rw-------")));
-            Files.write(temporaryFile, text.getBytes(StandardCharsets.UTF_8), StandardOpenOption.SYNC);
+            Files.write(
+                    temporaryFile, text.getBytes(StandardCharsets.UTF_8), StandardOpenOption.SYNC);
             Files.move(
                     temporaryFile,
                     file,

@@ -22,12 +22,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Authenticates a request by its bearer token or its TLS-verified client certificate. A token takes precedence. As in Kubernetes, a certificate's common name is the user and its organizations are the groups.
+ * Authenticates a request by its bearer token or its TLS-verified client certificate. A token takes
+ * precedence. As in Kubernetes, a certificate's common name is the user and its organizations are
+ * the groups.
  */
 public final class RequestAuthenticator {
-    /**
- * The prefix of the URI subject alternative names of control nodes and agents.
- */
+    /** The prefix of the URI subject alternative names of control nodes and agents. */
     private static final String INTERNAL_URI_PREFIX = "portolan://";
 
     private final BearerTokens tokens;
@@ -46,7 +46,8 @@ public final class RequestAuthenticator {
      * Returns a handler that holds back a request whose ID token names an unknown key until the
      * issuer's keys have been fetched again. {@link #authenticate} therefore never waits.
      */
-    public Handler<HttpServerRequest> withOidcKeyRefresh(Vertx vertx, Handler<HttpServerRequest> next) {
+    public Handler<HttpServerRequest> withOidcKeyRefresh(
+            Vertx vertx, Handler<HttpServerRequest> next) {
         if (oidc.isEmpty()) {
             return next;
         }
@@ -72,29 +73,35 @@ public final class RequestAuthenticator {
     }
 
     /**
- * Authenticates a request without blocking.
- * @param authorization the value of the Authorization header
- * @param peerCertificates supplies the verified client certificate chain, leaf first, or an empty list; called only if the header is absent
- */
+     * Authenticates a request without blocking.
+     *
+     * @param authorization the value of the Authorization header
+     * @param peerCertificates supplies the verified client certificate chain, leaf first, or an
+     *     empty list; called only if the header is absent
+     */
     public AuthenticationResult authenticate(
             Optional<String> authorization, Supplier<List<X509Certificate>> peerCertificates) {
         if (authorization.isPresent()) {
             return authenticateToken(authorization.get());
         }
         List<X509Certificate> chain = peerCertificates.get();
-        return chain.isEmpty() ? new AuthenticationResult.Anonymous() : authenticateCertificate(chain.getFirst());
+        return chain.isEmpty()
+                ? new AuthenticationResult.Anonymous()
+                : authenticateCertificate(chain.getFirst());
     }
 
     private AuthenticationResult authenticateToken(String authorization) {
         Optional<String> token = bearerToken(authorization);
         if (token.isEmpty()) {
-            return new AuthenticationResult.Rejected("the Authorization header must be \"Bearer TOKEN\"");
+            return new AuthenticationResult.Rejected(
+                    "the Authorization header must be \"Bearer TOKEN\"");
         }
         return tokens.find(token.get())
-                .<AuthenticationResult>map(
-                        identity -> new AuthenticationResult.Authenticated(identity.withAuthenticatedGroup()))
+                .<AuthenticationResult>map(identity ->
+                        new AuthenticationResult.Authenticated(identity.withAuthenticatedGroup()))
                 .or(() -> oidc.flatMap(issuer -> issuer.authenticate(token.get())))
-                .orElseGet(() -> new AuthenticationResult.Rejected("the bearer token is not known"));
+                .orElseGet(
+                        () -> new AuthenticationResult.Rejected("the bearer token is not known"));
     }
 
     private static Optional<String> bearerToken(String authorization) {
@@ -115,12 +122,14 @@ public final class RequestAuthenticator {
             return new AuthenticationResult.Rejected("the client certificate has no common name");
         }
         return new AuthenticationResult.Authenticated(
-                new UserIdentity(names.getFirst(), attributeValues(subject, BCStyle.O)).withAuthenticatedGroup());
+                new UserIdentity(names.getFirst(), attributeValues(subject, BCStyle.O))
+                        .withAuthenticatedGroup());
     }
 
     /**
- * Returns true for certificates from {@link CertificateAuthority#issueNode} or {@link CertificateAuthority#issueAgent}.
- */
+     * Returns true for certificates from {@link CertificateAuthority#issueNode} or {@link
+     * CertificateAuthority#issueAgent}.
+     */
     private static boolean isNodeOrAgentCertificate(X509Certificate certificate) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
@@ -143,9 +152,7 @@ public final class RequestAuthenticator {
                 .toList();
     }
 
-    /**
- * Returns the raw attribute value, without distinguished name escaping.
- */
+    /** Returns the raw attribute value, without distinguished name escaping. */
     private static String plainText(ASN1Encodable value) {
         return value instanceof ASN1String text ? text.getString() : value.toString();
     }

@@ -10,7 +10,10 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Selects a listener's server certificate for each handshake. A client whose SNI name matches the externally managed certificate gets that one, as with kube-apiserver's {@code --tls-sni-cert-key}. Other clients get a self-issued certificate. The first handshake after two thirds of its lifetime renews it, which takes a few milliseconds. Thread-safe.
+ * Selects a listener's server certificate for each handshake. A client whose SNI name matches the
+ * externally managed certificate gets that one, as with kube-apiserver's {@code
+ * --tls-sni-cert-key}. Other clients get a self-issued certificate. The first handshake after two
+ * thirds of its lifetime renews it, which takes a few milliseconds. Thread-safe.
  */
 public final class ServingCertificates {
     private final CertificateAuthority authority;

@@ -17,12 +17,14 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * A key manager for {@link SSLEngine}s that selects the certificate on each handshake, so renewals need no restart. Thread-safe.
+ * A key manager for {@link SSLEngine}s that selects the certificate on each handshake, so renewals
+ * need no restart. Thread-safe.
  */
 public final class TlsKeySelector extends X509ExtendedKeyManager {
     /**
- * The JDK fetches the key and the chain by alias in separate calls, so an alias must stay valid across a renewal.
- */
+     * The JDK fetches the key and the chain by alias in separate calls, so an alias must stay valid
+     * across a renewal.
+     */
     private static final int MAX_CACHED_ALIASES = 8;
 
     private final Function<SSLEngine, TlsIdentity> selector;

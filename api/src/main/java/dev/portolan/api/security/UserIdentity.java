@@ -7,14 +7,13 @@ import java.util.stream.Stream;
 
 /**
  * The Kubernetes user name and groups of an API client.
+ *
  * @param user the common name of the client certificate, or the token's user
  * @param groups the organizations of the client certificate, or the token's groups
  */
 public record UserIdentity(String user, List<String> groups) implements UserInfo {
 
-    /**
- * The group that every authenticated user belongs to.
- */
+    /** The group that every authenticated user belongs to. */
     public static final String AUTHENTICATED_GROUP = "system:authenticated";
 
     public static final UserIdentity ANONYMOUS =
@@ -27,18 +26,16 @@ public record UserIdentity(String user, List<String> groups) implements UserInfo
         groups = List.copyOf(groups);
     }
 
-    /**
- * Returns this identity with the group {@code system:authenticated} added.
- */
+    /** Returns this identity with the group {@code system:authenticated} added. */
     public UserIdentity withAuthenticatedGroup() {
         return groups.contains(AUTHENTICATED_GROUP)
                 ? this
-                : new UserIdentity(user, Stream.concat(groups.stream(), Stream.of(AUTHENTICATED_GROUP)).toList());
+                : new UserIdentity(
+                        user,
+                        Stream.concat(groups.stream(), Stream.of(AUTHENTICATED_GROUP)).toList());
     }
 
-    /**
- * Returns a user in the group {@code system:masters}.
- */
+    /** Returns a user in the group {@code system:masters}. */
     public static UserIdentity administrator(String user) {
         return new UserIdentity(user, List.of(ADMINISTRATORS));
     }

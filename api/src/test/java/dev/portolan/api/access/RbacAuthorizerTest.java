@@ -24,9 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Tests RBAC decisions against hand-written roles and bindings.
- */
+/** Tests RBAC decisions against hand-written roles and bindings. */
 final class RbacAuthorizerTest {
     private static final Namespace TEAM = new Namespace("team");
     private static final UserIdentity ALICE = new UserIdentity("alice", List.of("dev"));
@@ -124,20 +122,26 @@ final class RbacAuthorizerTest {
             String verb, String group, String resource, String name, boolean allowed) {
         AccessRequest accessRequest = new AccessRequest.Resource(verb, group, resource, TEAM, name);
         assertThat(rbacAuthorizer.findGrant(ALICE, accessRequest).isPresent()).isEqualTo(allowed);
-        assertThat(rbacAuthorizer.findGrant(new UserIdentity("bob", List.of()), accessRequest)).isEmpty();
-        assertThat(rbacAuthorizer.findGrant(UserIdentity.administrator("root"), accessRequest)).isPresent();
+        assertThat(rbacAuthorizer.findGrant(new UserIdentity("bob", List.of()), accessRequest))
+                .isEmpty();
+        assertThat(rbacAuthorizer.findGrant(UserIdentity.administrator("root"), accessRequest))
+                .isPresent();
     }
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource({"/metrics, true", "/metrics/more, false", "/logs/today, true", "/other, false"})
     void matchesNonResourceUrls(String path, boolean allowed) {
-        assertThat(rbacAuthorizer.findGrant(ALICE, new AccessRequest.NonResource("get", path)).isPresent())
+        assertThat(
+                        rbacAuthorizer
+                                .findGrant(ALICE, new AccessRequest.NonResource("get", path))
+                                .isPresent())
                 .isEqualTo(allowed);
     }
 
     @Test
     void grantNamesItsBinding() {
-        AccessRequest accessRequest = AccessRequest.Resource.of("get", ResourceType.SECRETS, TEAM).withName("own");
+        AccessRequest accessRequest =
+                AccessRequest.Resource.of("get", ResourceType.SECRETS, TEAM).withName("own");
         assertThat(rbacAuthorizer.findGrant(ALICE, accessRequest))
                 .map(RuleResolver.Grant::source)
                 .contains("Binding \"own\" in \"team\" of Role \"one\" to User \"alice\"");
@@ -149,7 +153,10 @@ final class RbacAuthorizerTest {
                 Write.create(
                         Placement.key(new WorkloadRef("", "Binding", Namespace.NONE, "all")),
                         Document.empty()));
-        assertThat(rbacAuthorizer.findGrant(ALICE, new AccessRequest.NonResource("get", "/metrics"))).isPresent();
+        assertThat(
+                        rbacAuthorizer.findGrant(
+                                ALICE, new AccessRequest.NonResource("get", "/metrics")))
+                .isPresent();
     }
 
     @Test

@@ -39,7 +39,9 @@ class BuiltInAdmissionChecksTest {
         return List.of(
                 Arguments.of(
                         cel.formatted(
-                                repeatJson(4, "\"cluster.zones.all(a, cluster.zones.all(b, a == b))\"")),
+                                repeatJson(
+                                        4,
+                                        "\"cluster.zones.all(a, cluster.zones.all(b, a == b))\"")),
                         "estimated cost"),
                 Arguments.of(cel.formatted(repeatJson(1001, "\"true\"")), "4004 characters"),
                 Arguments.of(
@@ -70,7 +72,9 @@ class BuiltInAdmissionChecksTest {
         ServedKind kind = KINDS.byType(ResourceType.PROTECTED_APPLICATIONS).orElseThrow();
         AdmissionCheck.ObjectLister fullNamespace = (_, _) -> Collections.nCopies(100, application);
         var create = new AdmissionCheck.Input(kind, application, Optional.empty(), fullNamespace);
-        var update = new AdmissionCheck.Input(kind, application, Optional.of(application), fullNamespace);
+        var update =
+                new AdmissionCheck.Input(
+                        kind, application, Optional.of(application), fullNamespace);
 
         assertThat(new ModelDecodingCheck().review(create).causes())
                 .extracting(StatusCause::field)

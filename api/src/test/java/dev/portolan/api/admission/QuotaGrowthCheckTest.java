@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tests against a quota of eight CPUs. The workload runs three replicas of one CPU each, and another workload uses two CPUs.
+ * Tests against a quota of eight CPUs. The workload runs three replicas of one CPU each, and
+ * another workload uses two CPUs.
  */
 class QuotaGrowthCheckTest {
     private static final KindRegistry KINDS = KindRegistry.federation();
@@ -54,7 +55,9 @@ class QuotaGrowthCheckTest {
         assertThat(new QuotaGrowthCheck().review(input).causes())
                 .extracting(StatusCause::message)
                 .containsExactlyElementsOf(
-                        expectedError.isEmpty() ? List.of() : List.of("Forbidden: " + expectedError));
+                        expectedError.isEmpty()
+                                ? List.of()
+                                : List.of("Forbidden: " + expectedError));
     }
 
     private static Document deployment(String cpu, int replicas) {

@@ -23,9 +23,7 @@ class FlowControlTest {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int MIB = 1 << 20;
 
-    /**
- * Uses a negligible refill rate and no queueing, so results do not depend on timing.
- */
+    /** Uses a negligible refill rate and no queueing, so results do not depend on timing. */
     private FlowControl flow = withBurst(Duration.ofSeconds(10));
 
     @Test
@@ -45,29 +43,29 @@ class FlowControlTest {
     }
 
     @Test
-void pacesAUserWhoSpendsSavedCpuTime() {
-var limits = new UserLimits(Duration.ofMillis(1), Duration.ofSeconds(10), 1, Duration.ZERO);
-var account = new UserFlowAccount("mallory", false, limits, new UserFlowAccount.Totals());
-long deadline = System.nanoTime() + 30 * SECOND_NANOS;
+    void pacesAUserWhoSpendsSavedCpuTime() {
+        var limits = new UserLimits(Duration.ofMillis(1), Duration.ofSeconds(10), 1, Duration.ZERO);
+        var account = new UserFlowAccount("mallory", false, limits, new UserFlowAccount.Totals());
+        long deadline = System.nanoTime() + 30 * SECOND_NANOS;
 
-account.charge(SECOND_NANOS / 4);
-assertThat(account.cpuDelayNanos(deadline)).isZero();
+        account.charge(SECOND_NANOS / 4);
+        assertThat(account.cpuDelayNanos(deadline)).isZero();
 
-account.charge(SECOND_NANOS);
-assertThat(account.cpuDelayNanos(deadline)).isBetween(1L, 30 * SECOND_NANOS);
-}
+        account.charge(SECOND_NANOS);
+        assertThat(account.cpuDelayNanos(deadline)).isBetween(1L, 30 * SECOND_NANOS);
+    }
 
-@Test
-void chargesForOpeningWatches() {
-flow = withBurst(Duration.ofMillis(5));
+    @Test
+    void chargesForOpeningWatches() {
+        flow = withBurst(Duration.ofMillis(5));
 
-open(MALLORY).startWatch();
+        open(MALLORY).startWatch();
 
-assertThatThrownBy(open(MALLORY)::admit).hasMessageContaining("share of CPU time");
-}
+        assertThatThrownBy(open(MALLORY)::admit).hasMessageContaining("share of CPU time");
+    }
 
-@Test
-void chargesCpuTimeOnlyToRequestingUser() throws InterruptedException {
+    @Test
+    void chargesCpuTimeOnlyToRequestingUser() throws InterruptedException {
         flow = withBurst(Duration.ofMillis(5));
         open(MALLORY)
                 .execute(() -> {
@@ -97,11 +95,13 @@ void chargesCpuTimeOnlyToRequestingUser() throws InterruptedException {
     void boundsBodiesInFlightPerUserAndInTotal() {
         RequestPermit first = open(MALLORY);
         first.reserveInput(16 * MIB);
-        assertThatThrownBy(() -> open(MALLORY).reserveInput(1)).hasMessageContaining("request bodies");
+        assertThatThrownBy(() -> open(MALLORY).reserveInput(1))
+                .hasMessageContaining("request bodies");
         for (int i = 0; i < 5; i++) {
             open(new UserIdentity("user-" + i, List.of())).reserveInput(16 * MIB);
         }
-        assertThatThrownBy(() -> open(ALICE).reserveInput(MIB)).hasMessageContaining("request bodies");
+        assertThatThrownBy(() -> open(ALICE).reserveInput(MIB))
+                .hasMessageContaining("request bodies");
         open(ALICE).reserveInput(10_000);
         first.close();
         open(ALICE).reserveInput(MIB);
@@ -139,7 +139,8 @@ void chargesCpuTimeOnlyToRequestingUser() throws InterruptedException {
     @Test
     void serializesLargeObjectUpdatesOfOneUser() throws Exception {
         var account =
-                new UserFlowAccount("mallory", false, UserLimits.DEFAULT, new UserFlowAccount.Totals());
+                new UserFlowAccount(
+                        "mallory", false, UserLimits.DEFAULT, new UserFlowAccount.Totals());
         Supplier<Boolean> updateLargeObject =
                 () -> {
                     RequestCost.lockIfLargeObject(() -> MIB);
@@ -151,8 +152,8 @@ void chargesCpuTimeOnlyToRequestingUser() throws InterruptedException {
                         () -> {
                             assertThat(updateLargeObject.get()).isTrue();
                             var waiting =
-                                    CompletableFuture.supplyAsync(
-                                            () -> RequestCost.chargeCpuTime(account, updateLargeObject));
+                                    CompletableFuture.supplyAsync(() ->
+                                            RequestCost.chargeCpuTime(account, updateLargeObject));
                             await().until(account.largeObjectLock::hasQueuedThreads);
                             return waiting;
                         });

@@ -27,21 +27,16 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
-/**
- * Tests {@code BackupService} over TLS with the Vert.x client.
- */
+/** Tests {@code BackupService} over TLS with the Vert.x client. */
 final class BackupServiceIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final CreateBackupRequest REQUEST = CreateBackupRequest.getDefaultInstance();
 
     private final FakeBackupSource source = new FakeBackupSource();
-    private final TestGrpcServer server =
-            new TestGrpcServer(new FakeControlCluster(), source);
+    private final TestGrpcServer server = new TestGrpcServer(new FakeControlCluster(), source);
     private final TestGrpcClient client = server.client();
 
-    /**
- * Writes blocks of random bytes, and records their checksum and the outcome.
- */
+    /** Writes blocks of random bytes, and records their checksum and the outcome. */
     private static final class FakeBackupSource implements BackupSource {
         private static final int BLOCK_BYTES = 100_000;
 
@@ -113,7 +108,10 @@ final class BackupServiceIT {
         await().atMost(TIMEOUT).until(() -> source.outcome.equals("the client disconnected"));
         source.blocksToWrite = 1;
         await().atMost(TIMEOUT)
-                .until(() -> new BackupDownload(startBackup(ADMIN_TOKEN)).status().equals(GrpcStatus.OK));
+                .until(() ->
+                        new BackupDownload(startBackup(ADMIN_TOKEN))
+                                .status()
+                                .equals(GrpcStatus.OK));
     }
 
     @Test
@@ -122,7 +120,8 @@ final class BackupServiceIT {
 
         assertThat(TestGrpcClient.awaitStatus(denied)).isEqualTo(GrpcStatus.PERMISSION_DENIED);
         assertThat(denied.statusMessage()).contains("alice", "every Secret", "system:masters");
-        assertThat(TestGrpcClient.awaitStatus(startBackup(""))).isEqualTo(GrpcStatus.UNAUTHENTICATED);
+        assertThat(TestGrpcClient.awaitStatus(startBackup("")))
+                .isEqualTo(GrpcStatus.UNAUTHENTICATED);
         assertThat(source.blocksWritten.get()).isZero();
     }
 
@@ -149,9 +148,7 @@ final class BackupServiceIT {
                         }));
     }
 
-    /**
- * Reads a backup stream to its end, and computes its size and checksum.
- */
+    /** Reads a backup stream to its end, and computes its size and checksum. */
     private static final class BackupDownload {
         private final GrpcClientResponse<?, CreateBackupResponse> response;
         private final CRC32C checksum = new CRC32C();

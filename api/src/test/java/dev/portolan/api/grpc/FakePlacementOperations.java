@@ -19,8 +19,8 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -39,12 +39,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A fake {@link PlacementOperations} with one placement, for the Deployment {@code shop/web}. Records its calls, and blocks lookups of a workload named {@code slow}.
+ * A fake {@link PlacementOperations} with one placement, for the Deployment {@code shop/web}.
+ * Records its calls, and blocks lookups of a workload named {@code slow}.
  */
 final class FakePlacementOperations implements PlacementOperations {
-    /**
- * The longest time that a lookup of {@code slow} waits for {@link #releaseSlowCall}.
- */
+    /** The longest time that a lookup of {@code slow} waits for {@link #releaseSlowCall}. */
     static final Duration SLOW_CALL_TIMEOUT = Duration.ofSeconds(15);
 
     private static final PlacementVerdict CHOSEN =
@@ -62,16 +61,15 @@ final class FakePlacementOperations implements PlacementOperations {
                     "",
                     "gets 2 of 2");
     private static final PlacementVerdict REJECTED =
-            new PlacementVerdict(new ClusterName("tyo"), 0, -1, 0, List.of(), "affinity", "area is apac");
+            new PlacementVerdict(
+                    new ClusterName("tyo"), 0, -1, 0, List.of(), "affinity", "area is apac");
 
     private final CountDownLatch slowCallReleased = new CountDownLatch(1);
     private final List<String> recordedCalls = new CopyOnWriteArrayList<>();
     private volatile Optional<Watcher> watcher = Optional.empty();
     private volatile boolean watchClosed;
 
-    /**
- * Returns a description of each call so far, such as {@code find deployment/web}.
- */
+    /** Returns a description of each call so far, such as {@code find deployment/web}. */
     List<String> recordedCalls() {
         return List.copyOf(recordedCalls);
     }
@@ -80,9 +78,7 @@ final class FakePlacementOperations implements PlacementOperations {
         slowCallReleased.countDown();
     }
 
-    /**
- * Returns the most recently registered watcher.
- */
+    /** Returns the most recently registered watcher. */
     Optional<Watcher> watcher() {
         return watcher;
     }
@@ -131,9 +127,7 @@ final class FakePlacementOperations implements PlacementOperations {
                         List.of(new Placement.Decision(Instant.EPOCH, List.of(), "first"))));
     }
 
-    /**
- * Returns the placement as the document that a watcher receives.
- */
+    /** Returns the placement as the document that a watcher receives. */
     static Document document() {
         Placement placement = placement();
         return Document.empty()
@@ -195,15 +189,17 @@ final class FakePlacementOperations implements PlacementOperations {
         recordedCalls.add("find " + workload);
         if (workload.name().equals("slow")) {
             try {
-                assertThat(slowCallReleased.await(SLOW_CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+                assertThat(
+                                slowCallReleased.await(
+                                        SLOW_CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+                        .isTrue();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
             return placement();
         }
         if (!workload.name().equals("web")) {
-            throw new RpcException(
-                    RpcException.Reason.NOT_FOUND, workload + " has no placement");
+            throw new RpcException(RpcException.Reason.NOT_FOUND, workload + " has no placement");
         }
         return placement();
     }
@@ -214,7 +210,8 @@ final class FakePlacementOperations implements PlacementOperations {
     }
 
     @Override
-    public Explanation explain(WorkloadRef workload, Optional<Revision> atRevision, UserIdentity caller) {
+    public Explanation explain(
+            WorkloadRef workload, Optional<Revision> atRevision, UserIdentity caller) {
         return new Explanation(find(workload, caller), false);
     }
 

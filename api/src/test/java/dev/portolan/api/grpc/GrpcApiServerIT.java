@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.RequestCost;
 import dev.portolan.api.flow.RequestPermit;
@@ -19,6 +18,7 @@ import dev.portolan.api.grpc.v1.PlaceResponse;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.WatchPlacementsRequest;
 import dev.portolan.api.grpc.v1.WatchPlacementsResponse;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
@@ -48,7 +48,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tests the gRPC server's transport, authentication and flow control, with fake placement operations.
+ * Tests the gRPC server's transport, authentication and flow control, with fake placement
+ * operations.
  */
 final class GrpcApiServerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -172,10 +173,12 @@ final class GrpcApiServerIT {
         await().atMost(TIMEOUT).until(() -> operations.watcher().isPresent());
         assertThat(operations.recordedCalls()).containsExactly("watch shop from Optional[7]");
 
-        operations.watcher()
+        operations
+                .watcher()
                 .orElseThrow()
                 .onDecision(FakePlacementOperations.document(), false, new Revision(8));
-        operations.watcher()
+        operations
+                .watcher()
                 .orElseThrow()
                 .onDecision(FakePlacementOperations.document(), true, new Revision(9));
         await().atMost(TIMEOUT).until(() -> events.size() == 2);
@@ -188,7 +191,8 @@ final class GrpcApiServerIT {
                         org.assertj.core.groups.Tuple.tuple(
                                 WatchPlacementsResponse.Change.CHANGE_REMOVED, 9L));
 
-        operations.watcher()
+        operations
+                .watcher()
                 .orElseThrow()
                 .onClosed(new StoreException(StoreException.Reason.EXPIRED, "gone"));
         await().atMost(TIMEOUT).until(() -> finalStatuses.equals(List.of(GrpcStatus.OUT_OF_RANGE)));
@@ -205,7 +209,8 @@ final class GrpcApiServerIT {
                                 explainRequest("slow"),
                                 "secret"))
                 .isEqualTo(GrpcStatus.DEADLINE_EXCEEDED);
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(FakePlacementOperations.SLOW_CALL_TIMEOUT);
+        assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isLessThan(FakePlacementOperations.SLOW_CALL_TIMEOUT);
 
         operations.releaseSlowCall();
         assertThat(client.call(PlacementServiceGrpcClient.Explain, explainRequest("web"), "secret"))
@@ -277,7 +282,8 @@ final class GrpcApiServerIT {
         var request = WatchPlacementsRequest.getDefaultInstance();
         if (expires) {
             watch.timeout(300, TimeUnit.MILLISECONDS);
-            TestGrpcClient.awaitResult(watch.send(request).compose(GrpcClientResponse::end).otherwiseEmpty());
+            TestGrpcClient.awaitResult(
+                    watch.send(request).compose(GrpcClientResponse::end).otherwiseEmpty());
         } else {
             TestGrpcClient.awaitResult(watch.send(request));
             watch.cancel();
@@ -288,7 +294,9 @@ final class GrpcApiServerIT {
     @Test
     void rejectsCompressedAndRepeatedMessages() throws Exception {
         var compressed = client.open(PlacementServiceGrpcClient.Explain, "secret").encoding("gzip");
-        assertThat(TestGrpcClient.awaitStatus(TestGrpcClient.awaitResult(compressed.send(explainRequest("web")))))
+        assertThat(
+                        TestGrpcClient.awaitStatus(
+                                TestGrpcClient.awaitResult(compressed.send(explainRequest("web")))))
                 .isEqualTo(GrpcStatus.UNIMPLEMENTED);
 
         var repeated = client.open(PlacementServiceGrpcClient.Explain, "secret");

@@ -23,7 +23,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Renders the wire contract of the gRPC APIs as text, with one line per field, enum value and method. Removing or changing a line breaks existing clients.
+ * Renders the wire contract of the gRPC APIs as text, with one line per field, enum value and
+ * method. Removing or changing a line breaks existing clients.
  */
 final class GrpcContract {
     private static final List<FileDescriptor> FILES =
@@ -37,9 +38,10 @@ final class GrpcContract {
     private GrpcContract() {}
 
     /**
- * Records the contract at release time.
- * @param arguments the path of the test resource {@code released-protocol.txt}
- */
+     * Records the contract at release time.
+     *
+     * @param arguments the path of the test resource {@code released-protocol.txt}
+     */
     public static void main(String[] arguments) throws IOException {
         Files.write(Path.of(arguments[0]), lines());
     }

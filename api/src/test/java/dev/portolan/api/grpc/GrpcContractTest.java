@@ -9,9 +9,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/**
- * Checks that the gRPC APIs stay compatible with clients built against the last release.
- */
+/** Checks that the gRPC APIs stay compatible with clients built against the last release. */
 final class GrpcContractTest {
     @Test
     void isBackwardCompatibleWithLastRelease() throws IOException {

@@ -31,9 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Tests that the Vert.x-based placement API interoperates with the grpc-java client.
- */
+/** Tests that the Vert.x-based placement API interoperates with the grpc-java client. */
 final class GrpcJavaInteropIT {
     private static final MethodDescriptor<PlaceRequest, PlaceResponse> PLACE =
             MethodDescriptor.<PlaceRequest, PlaceResponse>newBuilder()

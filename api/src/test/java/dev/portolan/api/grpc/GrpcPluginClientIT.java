@@ -27,7 +27,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tests the plugin client against a gRPC plugin that prefers clusters labelled {@code liked}, rejects the cluster {@code bad}, and never responds for a workload named {@code mute}.
+ * Tests the plugin client against a gRPC plugin that prefers clusters labelled {@code liked},
+ * rejects the cluster {@code bad}, and never responds for a workload named {@code mute}.
  */
 final class GrpcPluginClientIT {
     private static final Document WEB =
@@ -90,7 +91,8 @@ final class GrpcPluginClientIT {
                                 Duration.ofSeconds(10)));
 
         PluginResponse response =
-                pluginClient.call(plugin, WEB, Collections.nCopies(2001, aCluster("fra").build()), NOW);
+                pluginClient.call(
+                        plugin, WEB, Collections.nCopies(2001, aCluster("fra").build()), NOW);
 
         assertThat(response.clusters()).isEmpty();
         assertThat(response.fault()).contains("2001 entries");
@@ -102,14 +104,16 @@ final class GrpcPluginClientIT {
 
         assertThat(response.fault()).isEmpty();
         assertThat(response.clusters())
-                .extracting(result -> result.cluster() + " " + result.score() + " " + result.refusal())
+                .extracting(
+                        result -> result.cluster() + " " + result.score() + " " + result.refusal())
                 .containsExactly("fra 90.0 ", "bad 0.0 it leaks");
     }
 
     @Test
     void reportsTimeoutAndConnectionFailure() {
         Document unanswered = WEB.edit(root -> root.withObject("/metadata").put("name", "mute"));
-        assertThat(callPlugin(unanswered, server.actualPort()).fault()).isEqualTo("no response within PT0.5S");
+        assertThat(callPlugin(unanswered, server.actualPort()).fault())
+                .isEqualTo("no response within PT0.5S");
         assertThat(callPlugin(WEB, 1).fault()).contains("Connection refused");
     }
 

@@ -18,9 +18,7 @@ import io.vertx.grpc.reflection.v1.ServiceResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the gRPC server reflection service.
- */
+/** Tests the gRPC server reflection service. */
 final class GrpcReflectionIT {
     private static final String PLACEMENT_SERVICE = "portolan.placement.v1.PlacementService";
     private static final ServiceMethod<ServerReflectionResponse, ServerReflectionRequest> REFLECT =

@@ -23,14 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests {@code NodeService} over TLS against a fake control cluster.
- */
+/** Tests {@code NodeService} over TLS against a fake control cluster. */
 final class NodeServiceIT {
 
     private final FakeControlCluster cluster = new FakeControlCluster();
-    private final TestGrpcServer server =
-            new TestGrpcServer(cluster, target -> target.write(0));
+    private final TestGrpcServer server = new TestGrpcServer(cluster, target -> target.write(0));
     private final TestGrpcClient client = server.client();
 
     @AfterEach
@@ -113,7 +110,10 @@ final class NodeServiceIT {
         cluster.refuse(reason, "because");
 
         GrpcClientResponse<?, ?> response =
-                client.send(NodeServiceGrpcClient.AddNode, addRequest("d", "10.0.0.4", 7443), ADMIN_TOKEN);
+                client.send(
+                        NodeServiceGrpcClient.AddNode,
+                        addRequest("d", "10.0.0.4", 7443),
+                        ADMIN_TOKEN);
 
         assertThat(TestGrpcClient.awaitStatus(response)).isEqualTo(status);
         assertThat(response.statusMessage()).isEqualTo("because");
@@ -122,7 +122,11 @@ final class NodeServiceIT {
     @ParameterizedTest
     @CsvSource({"'', 10.0.0.4, 7443", "D!, 10.0.0.4, 7443", "d, '', 7443", "d, 10.0.0.4, 0"})
     void rejectsInvalidNameOrAddress(String name, String host, int port) throws Exception {
-        assertThat(client.status(NodeServiceGrpcClient.AddNode, addRequest(name, host, port), ADMIN_TOKEN))
+        assertThat(
+                        client.status(
+                                NodeServiceGrpcClient.AddNode,
+                                addRequest(name, host, port),
+                                ADMIN_TOKEN))
                 .isEqualTo(GrpcStatus.INVALID_ARGUMENT);
         assertThat(cluster.requests()).isEmpty();
     }

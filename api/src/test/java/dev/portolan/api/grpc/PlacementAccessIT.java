@@ -44,9 +44,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Tests authentication and authorization of the gRPC APIs.
- */
+/** Tests authentication and authorization of the gRPC APIs. */
 final class PlacementAccessIT {
     private static PlacementApiFixture federation;
     private static TestGrpcClient client;
@@ -106,7 +104,9 @@ final class PlacementAccessIT {
         assertThat(
                         statusAsEditor(
                                 PlacementServiceGrpcClient.Reserve,
-                                ReserveRequest.newBuilder().setManifest(otherNamespaceManifest).build()))
+                                ReserveRequest.newBuilder()
+                                        .setManifest(otherNamespaceManifest)
+                                        .build()))
                 .isEqualTo(GrpcStatus.PERMISSION_DENIED);
         assertThat(
                         statusAsEditor(
@@ -128,7 +128,9 @@ final class PlacementAccessIT {
                         .build();
         var response =
                 client.send(
-                        PlacementServiceGrpcClient.PlaceBatch, batch, PlacementApiFixture.EDITOR_TOKEN);
+                        PlacementServiceGrpcClient.PlaceBatch,
+                        batch,
+                        PlacementApiFixture.EDITOR_TOKEN);
         assertThat(TestGrpcClient.awaitStatus(response)).isEqualTo(GrpcStatus.INVALID_ARGUMENT);
         assertThat(response.statusMessage()).contains("at most 500 manifests");
     }

@@ -3,29 +3,26 @@ package dev.portolan.api.grpc;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
-import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.InstrumentedStore;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.control.ControlNode;
 import dev.portolan.control.LocalControlCluster;
-import dev.portolan.scheduler.loop.SchedulingLoopDriver;
-import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
-import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 import dev.portolan.model.fixture.FakeControlCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.FleetView;
-import dev.portolan.model.placement.PlacementRequest;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementPluginClient;
+import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.PlacementVerdict;
-import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.rebalance.ObjectiveValue;
+import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -33,6 +30,9 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.scheduler.loop.SchedulingLoopDriver;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
+import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 
 import io.vertx.core.Vertx;
 
@@ -46,22 +46,20 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A test fixture that serves the placement API from a real control node with its log and scheduling loop. Only the scheduling algorithm is a stub, which places everything on the cluster {@code fra}. A policy selects every Deployment in the namespace {@code shop}.
+ * A test fixture that serves the placement API from a real control node with its log and scheduling
+ * loop. Only the scheduling algorithm is a stub, which places everything on the cluster {@code
+ * fra}. A policy selects every Deployment in the namespace {@code shop}.
  */
 final class PlacementApiFixture implements AutoCloseable {
     static final String ADMIN_TOKEN = "secret";
 
-    /**
- * The token of a user whose only role is {@code edit} in {@code shop}.
- */
+    /** The token of a user whose only role is {@code edit} in {@code shop}. */
     static final String EDITOR_TOKEN = "editor-token";
 
     /** The token of a user without any role. */
     static final String NO_ROLES_TOKEN = "no-roles-token";
 
-    /**
- * The most replicas of a workload that the stub scheduler places.
- */
+    /** The most replicas of a workload that the stub scheduler places. */
     private static final int MAX_REPLICAS = 100;
 
     static final Namespace SHOP = new Namespace("shop");
@@ -80,7 +78,9 @@ final class PlacementApiFixture implements AutoCloseable {
         InstantSource clock = InstantSource.system();
         RandomGenerator random = RandomGenerator.getDefault();
         KindRegistry kinds = KindRegistry.federation();
-        cluster = LocalControlCluster.start(1, directory, clock, PlacementApiFixture::fail, all -> all);
+        cluster =
+                LocalControlCluster.start(
+                        1, directory, clock, PlacementApiFixture::fail, all -> all);
         cluster.awaitReady(START_TIMEOUT);
         ControlNode node = cluster.nodes().getFirst();
         store = new InstrumentedStore(node.store());
@@ -128,8 +128,13 @@ final class PlacementApiFixture implements AutoCloseable {
                                 store,
                                 schedulingLoop,
                                 new DecisionReplayer(PlacementApiFixture::schedule, node::state),
-                                new SimulatedWhatIf(PlacementApiFixture::schedule, node::state, clock),
-                                budget -> new RebalanceProposal(ObjectiveValue.ZERO, ObjectiveValue.ZERO, List.of()),
+                                new SimulatedWhatIf(
+                                        PlacementApiFixture::schedule, node::state, clock),
+                                budget ->
+                                        new RebalanceProposal(
+                                                ObjectiveValue.ZERO,
+                                                ObjectiveValue.ZERO,
+                                                List.of()),
                                 new VerbDispatcher(
                                         store,
                                         BuiltInAdmissionChecks.inOrder(kinds),
@@ -180,16 +185,12 @@ final class PlacementApiFixture implements AutoCloseable {
                 "all to fra");
     }
 
-    /**
- * Returns the shared client, which has no client certificate.
- */
+    /** Returns the shared client, which has no client certificate. */
     TestGrpcClient client() {
         return client;
     }
 
-    /**
- * Creates a client that authenticates with an administrator's client certificate.
- */
+    /** Creates a client that authenticates with an administrator's client certificate. */
     TestGrpcClient clientWithCertificate(String user) {
         return new TestGrpcClient(
                 vertx,
@@ -212,7 +213,8 @@ final class PlacementApiFixture implements AutoCloseable {
 
     Optional<StoredObject> deployment(String name) {
         return store.get(
-                new ResourceKey(ResourceType.DEPLOYMENTS, SHOP, name), ReadConsistency.LINEARIZABLE);
+                new ResourceKey(ResourceType.DEPLOYMENTS, SHOP, name),
+                ReadConsistency.LINEARIZABLE);
     }
 
     Optional<StoredObject> placement(String name) {

@@ -37,7 +37,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Tests the responses of {@code PlacementService} and the objects that its calls store, on a real control node.
+ * Tests the responses of {@code PlacementService} and the objects that its calls store, on a real
+ * control node.
  */
 final class PlacementApiIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -86,7 +87,8 @@ final class PlacementApiIT {
     }
 
     private static PlaceBatchResponse placeBatch(PlaceBatchRequest request) throws Exception {
-        return client.call(PlacementServiceGrpcClient.PlaceBatch, request, PlacementApiFixture.ADMIN_TOKEN);
+        return client.call(
+                PlacementServiceGrpcClient.PlaceBatch, request, PlacementApiFixture.ADMIN_TOKEN);
     }
 
     private static List<Integer> replicas(PlaceBatchResponse response) {
@@ -103,8 +105,13 @@ final class PlacementApiIT {
         assertThat(annotations("kept")).containsKey("portolan.dev/reserved-until");
         place(deployment("kept", 2), false);
         assertThat(annotations("kept")).doesNotContainKey("portolan.dev/reserved-until");
-        ReleaseRequest releaseRequest = ReleaseRequest.newBuilder().setWorkload(reference("kept")).build();
-        assertThat(client.status(PlacementServiceGrpcClient.Release, releaseRequest, PlacementApiFixture.ADMIN_TOKEN))
+        ReleaseRequest releaseRequest =
+                ReleaseRequest.newBuilder().setWorkload(reference("kept")).build();
+        assertThat(
+                        client.status(
+                                PlacementServiceGrpcClient.Release,
+                                releaseRequest,
+                                PlacementApiFixture.ADMIN_TOKEN))
                 .isEqualTo(GrpcStatus.NOT_FOUND);
 
         reserve("dropped", 60);
@@ -206,7 +213,9 @@ final class PlacementApiIT {
         int initialWatches = federation.store().openWatches();
         List<WatchPlacementsResponse> events = new CopyOnWriteArrayList<>();
         GrpcClientRequest<WatchPlacementsRequest, WatchPlacementsResponse> call =
-                client.open(PlacementServiceGrpcClient.WatchPlacements, PlacementApiFixture.ADMIN_TOKEN);
+                client.open(
+                        PlacementServiceGrpcClient.WatchPlacements,
+                        PlacementApiFixture.ADMIN_TOKEN);
         GrpcClientResponse<WatchPlacementsRequest, WatchPlacementsResponse> response =
                 TestGrpcClient.awaitResult(
                         call.send(

@@ -2,15 +2,11 @@ package dev.portolan.api.grpc;
 
 import dev.portolan.api.grpc.v1.WorkloadReference;
 
-/**
- * Test data for placement API calls: Deployments in the namespace {@code shop}.
- */
+/** Test data for placement API calls: Deployments in the namespace {@code shop}. */
 final class ShopDeployments {
     private ShopDeployments() {}
 
-    /**
- * Returns a Deployment manifest as YAML.
- */
+    /** Returns a Deployment manifest as YAML. */
     static String deployment(String name, int replicas) {
         return """
         apiVersion: apps/v1

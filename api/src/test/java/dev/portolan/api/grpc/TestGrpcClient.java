@@ -27,7 +27,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A blocking gRPC client for tests, built on the Vert.x client. Uses TLS, and every wait has a timeout.
+ * A blocking gRPC client for tests, built on the Vert.x client. Uses TLS, and every wait has a
+ * timeout.
  */
 final class TestGrpcClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -61,9 +62,7 @@ final class TestGrpcClient implements AutoCloseable {
         address = SocketAddress.inetSocketAddress(port, "127.0.0.1");
     }
 
-    /**
- * Returns a descriptor for a method that has no generated client.
- */
+    /** Returns a descriptor for a method that has no generated client. */
     static <Q extends Message, A extends Message> ServiceMethod<A, Q> method(
             String service, String method, Message.Builder responseBuilder) {
         return ServiceMethod.client(
@@ -82,9 +81,7 @@ final class TestGrpcClient implements AutoCloseable {
         return awaitStatus(send(method, request, token));
     }
 
-    /**
- * Returns the status of a call whose deadline only the server enforces.
- */
+    /** Returns the status of a call whose deadline only the server enforces. */
     <Q, A> GrpcStatus statusWithin(
             Duration deadline, ServiceMethod<A, Q> method, Q request, String token)
             throws Exception {
@@ -98,9 +95,7 @@ final class TestGrpcClient implements AutoCloseable {
         return awaitResult(open(method, token).send(request));
     }
 
-    /**
- * Opens a call without sending a message. An empty token omits the authorization header.
- */
+    /** Opens a call without sending a message. An empty token omits the authorization header. */
     <Q, A> GrpcClientRequest<Q, A> open(ServiceMethod<A, Q> method, String token) throws Exception {
         GrpcClientRequest<Q, A> call = awaitResult(client.request(address, method));
         if (!token.isEmpty()) {

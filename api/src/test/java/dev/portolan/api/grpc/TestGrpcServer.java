@@ -1,7 +1,7 @@
 package dev.portolan.api.grpc;
 
-import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
@@ -11,8 +11,8 @@ import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.WhatIf;
-import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.rebalance.ObjectiveValue;
+import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.resource.ResourceStore;
 
 import io.vertx.core.Vertx;
@@ -25,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A test gRPC server with an empty store, and a client for it. It has tokens for an administrator and for a user without roles.
+ * A test gRPC server with an empty store, and a client for it. It has tokens for an administrator
+ * and for a user without roles.
  */
 final class TestGrpcServer implements AutoCloseable {
     static final String ADMIN_TOKEN = "admin-token";
@@ -47,7 +48,8 @@ final class TestGrpcServer implements AutoCloseable {
         server =
                 GrpcApiServer.start(
                         vertx,
-                        ServingEndpoint.of("127.0.0.1", 0, authority).withTokens(new BearerTokens(tokens)),
+                        ServingEndpoint.of("127.0.0.1", 0, authority)
+                                .withTokens(new BearerTokens(tokens)),
                         new InMemoryStore(),
                         placements(),
                         cluster,
@@ -74,7 +76,8 @@ final class TestGrpcServer implements AutoCloseable {
                 manifest -> new PlacementPreview.NotSelected("there are no policies"),
                 placement -> Optional.empty(),
                 hypotheses -> new WhatIf.Outcome(store.revision(), List.of()),
-                budget -> new RebalanceProposal(ObjectiveValue.ZERO, ObjectiveValue.ZERO, List.of()),
+                budget ->
+                        new RebalanceProposal(ObjectiveValue.ZERO, ObjectiveValue.ZERO, List.of()),
                 new VerbDispatcher(
                         store,
                         List.of(),

@@ -49,7 +49,8 @@ class HostileInputTest {
     @Test
     void boundsBodies() {
         assertRejected(api.post(CONFIG_MAPS, "[".repeat(100_000)), 400, "levels of nesting");
-        assertRejected(api.post(CONFIG_MAPS, "[" + repeat(100_001, "{}") + "]"), 400, "100000 values");
+        assertRejected(
+                api.post(CONFIG_MAPS, "[" + repeat(100_001, "{}") + "]"), 400, "100000 values");
         assertRejected(
                 api.mergePatch(CONFIG_MAP, json("{'data':{'" + "k".repeat(3000) + "':''}}")),
                 400,
@@ -74,7 +75,8 @@ class HostileInputTest {
 
     @Test
     void boundsNumbersAndQuantities() {
-        assertRejected(api.mergePatch(CONFIG_MAP, json("{'x':1e999999999}")), 400, "beyond the range");
+        assertRejected(
+                api.mergePatch(CONFIG_MAP, json("{'x':1e999999999}")), 400, "beyond the range");
         assertRejected(postYaml(CONFIG_MAPS, "x: " + "9".repeat(500)), 400, "100 characters");
         assertRejected(
                 api.post(
@@ -89,15 +91,19 @@ class HostileInputTest {
 
     @Test
     void boundsMetadataAndSelectors() {
-        assertRejected(patchMetadata("'labels':{'" + "a.".repeat(1000) + "a':''}"), 422, "label's key");
-        assertRejected(patchMetadata("'labels':{" + repeat(1001, "'k#':''") + "}"), 422, "1000 entries");
+        assertRejected(
+                patchMetadata("'labels':{'" + "a.".repeat(1000) + "a':''}"), 422, "label's key");
+        assertRejected(
+                patchMetadata("'labels':{" + repeat(1001, "'k#':''") + "}"), 422, "1000 entries");
         assertRejected(
                 patchMetadata("'managedFields':[" + repeat(129, "{'manager':'m#'}") + "]"),
                 413,
                 "128 entries");
         // The value becomes a field name in managedFields, which the store could not parse again.
-        assertRejected(patchMetadata("'finalizers':['" + "f".repeat(60_000) + "']"), 413, "list key");
-        assertRejected(api.get(CONFIG_MAPS + "?labelSelector=" + repeat(101, "a")), 400, "100 terms");
+        assertRejected(
+                patchMetadata("'finalizers':['" + "f".repeat(60_000) + "']"), 413, "list key");
+        assertRejected(
+                api.get(CONFIG_MAPS + "?labelSelector=" + repeat(101, "a")), 400, "100 terms");
         assertRejected(
                 api.get(CONFIG_MAPS + "?fieldSelector=" + repeat(101, "metadata.name=a")),
                 400,
@@ -106,9 +112,12 @@ class HostileInputTest {
 
     @Test
     void boundsErrorsAndWarnings() {
-        InProcessApiClient.Response invalid = api.mergePatch(CONFIG_MAP, json("{'data':{" + repeat(5000, "'k#':1") + "}}"));
+        InProcessApiClient.Response invalid =
+                api.mergePatch(CONFIG_MAP, json("{'data':{" + repeat(5000, "'k#':1") + "}}"));
         assertThat(invalid.json().items("details", "causes")).hasSize(100);
-        assertThat(api.mergePatch(CONFIG_MAP, json("{" + repeat(5000, "'\\u0000#':1") + "}")).warnings())
+        assertThat(
+                        api.mergePatch(CONFIG_MAP, json("{" + repeat(5000, "'\\u0000#':1") + "}"))
+                                .warnings())
                 .hasSize(32)
                 .allMatch(warning -> warning.matches("[ -~]+"));
     }
@@ -117,7 +126,10 @@ class HostileInputTest {
     void mergesLongLists() {
         String patch = json("{'metadata':{'finalizers':[" + repeat(20_000, "'a.b/f#'") + "]}}");
         api.mergePatch(CONFIG_MAP, patch);
-        assertThat(api.call("PATCH", CONFIG_MAP, STRATEGIC, patch).json().items("metadata", "finalizers"))
+        assertThat(
+                        api.call("PATCH", CONFIG_MAP, STRATEGIC, patch)
+                                .json()
+                                .items("metadata", "finalizers"))
                 .hasSize(20_000);
     }
 
@@ -155,7 +167,8 @@ class HostileInputTest {
                     events     | lastTimestamp: "0000-01-01T00:00:00+01:00"              | must be a time
                     """)
     void refusesValuesThatGoCannotDecode(String plural, String field, String message) {
-        InProcessApiClient.Response response = postYaml(CORE + plural, "metadata: {name: b}\n" + field);
+        InProcessApiClient.Response response =
+                postYaml(CORE + plural, "metadata: {name: b}\n" + field);
         assertRejected(response, 422, message);
         assertThat(response.text("message")).doesNotContain("hunter2");
     }
@@ -209,7 +222,8 @@ class HostileInputTest {
                 ".inf"
             })
     void refusesMalformedYamlScalars(String scalar) {
-        assertThat(postYaml(CONFIG_MAPS, "metadata: {name: b}\nimmutable: " + scalar).code()).isIn(400, 422);
+        assertThat(postYaml(CONFIG_MAPS, "metadata: {name: b}\nimmutable: " + scalar).code())
+                .isIn(400, 422);
     }
 
     private InProcessApiClient.Response patchMetadata(String field) {
@@ -217,14 +231,16 @@ class HostileInputTest {
     }
 
     private InProcessApiClient.Response jsonPatch(String operations) {
-        return api.call("PATCH", CONFIG_MAP, "application/json-patch+json", json("[" + operations + "]"));
+        return api.call(
+                "PATCH", CONFIG_MAP, "application/json-patch+json", json("[" + operations + "]"));
     }
 
     private InProcessApiClient.Response postYaml(String path, String text) {
         return api.call("POST", path, "application/yaml", text);
     }
 
-    private static void assertRejected(InProcessApiClient.Response response, int code, String message) {
+    private static void assertRejected(
+            InProcessApiClient.Response response, int code, String message) {
         assertThat(response.text("message")).contains(message).hasSizeLessThan(40_000);
         assertThat(response.code()).isEqualTo(code);
     }

@@ -3,8 +3,8 @@ package dev.portolan.api.kube;
 import dev.portolan.api.InProcessApi;
 import dev.portolan.api.InstrumentedStore;
 import dev.portolan.api.SystemObjectInitializer;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.Document;
@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * A test client that calls {@link KubernetesApi} directly, over an in-memory store that contains the namespace {@code default}. The caller is an administrator unless a test names another.
+ * A test client that calls {@link KubernetesApi} directly, over an in-memory store that contains
+ * the namespace {@code default}. The caller is an administrator unless a test names another.
  */
 final class InProcessApiClient {
     static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
@@ -41,9 +42,7 @@ final class InProcessApiClient {
         return store;
     }
 
-    /**
- * A complete response, with accessors for assertions.
- */
+    /** A complete response, with accessors for assertions. */
     record Response(ApiResponse.Buffered buffered) {
         int code() {
             return buffered.code();
@@ -94,7 +93,9 @@ final class InProcessApiClient {
     /** Sends JSON, or a merge patch, as a user without groups; {@code root} is an administrator. */
     Response callAs(String user, String method, String path, String json) {
         return call(
-                user.equals("root") ? UserIdentity.administrator(user) : new UserIdentity(user, List.of()),
+                user.equals("root")
+                        ? UserIdentity.administrator(user)
+                        : new UserIdentity(user, List.of()),
                 method,
                 path,
                 method.equals("PATCH") ? "application/merge-patch+json" : "application/json",
@@ -102,11 +103,16 @@ final class InProcessApiClient {
     }
 
     Response call(String method, String pathAndQuery, String contentType, String body) {
-        return call(UserIdentity.administrator("operator"), method, pathAndQuery, contentType, body);
+        return call(
+                UserIdentity.administrator("operator"), method, pathAndQuery, contentType, body);
     }
 
     Response call(
-            UserIdentity caller, String method, String pathAndQuery, String contentType, String body) {
+            UserIdentity caller,
+            String method,
+            String pathAndQuery,
+            String contentType,
+            String body) {
         String[] parts = pathAndQuery.split("\\?", 2);
         ApiRequest request =
                 new ApiRequest(
@@ -123,9 +129,12 @@ final class InProcessApiClient {
             case ApiResponse.Chunked list -> {
                 var text = new ByteArrayOutputStream();
                 list.chunks().forEachRemaining(text::writeBytes);
-                yield new Response(new ApiResponse.Buffered(200, list.headers(), text.toByteArray()));
+                yield new Response(
+                        new ApiResponse.Buffered(200, list.headers(), text.toByteArray()));
             }
-            case ApiResponse.Stream ignored -> throw new AssertionError("expected a complete response, but got a watch stream");
+            case ApiResponse.Stream ignored ->
+                    throw new AssertionError(
+                            "expected a complete response, but got a watch stream");
         };
     }
 

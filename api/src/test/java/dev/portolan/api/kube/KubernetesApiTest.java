@@ -84,7 +84,9 @@ class KubernetesApiTest {
     void onlySpecChangesIncrementTheGeneration() {
         api.post(DEPLOYMENTS, deployment(2));
         assertThat(
-                        api.mergePatch(DEPLOYMENTS + "/web", "{\"metadata\":{\"labels\":{\"a\":\"b\"}}}")
+                        api.mergePatch(
+                                        DEPLOYMENTS + "/web",
+                                        "{\"metadata\":{\"labels\":{\"a\":\"b\"}}}")
                                 .text("metadata", "generation"))
                 .isEqualTo("1");
         assertThat(
@@ -107,7 +109,9 @@ class KubernetesApiTest {
         assertThat(patched.text("metadata", "creationTimestamp")).isEqualTo("2026-05-01T12:00:00Z");
         assertThat(patched.text("metadata", "generation")).isEqualTo("1");
         assertThat(patched.text("metadata", "uid")).isEqualTo(uid);
-        assertThat(api.mergePatch(DEPLOYMENTS + "/web", "{\"metadata\":{\"uid\":\"another\"}}").code())
+        assertThat(
+                        api.mergePatch(DEPLOYMENTS + "/web", "{\"metadata\":{\"uid\":\"another\"}}")
+                                .code())
                 .isEqualTo(409);
     }
 
@@ -128,7 +132,8 @@ class KubernetesApiTest {
                         + revision
                         + "\"},\"spec\":{\"replicas\":%d}}";
         assertThat(api.mergePatch(DEPLOYMENTS + "/web", patch.formatted(3)).code()).isEqualTo(200);
-        InProcessApiClient.Response stale = api.mergePatch(DEPLOYMENTS + "/web", patch.formatted(4));
+        InProcessApiClient.Response stale =
+                api.mergePatch(DEPLOYMENTS + "/web", patch.formatted(4));
         assertThat(stale.code()).isEqualTo(409);
         assertThat(stale.text("reason")).isEqualTo("Conflict");
     }
@@ -145,7 +150,9 @@ class KubernetesApiTest {
                                 .text("spec", "replicas"))
                 .isEqualTo("5");
         assertThat(api.get(DEPLOYMENTS + "/web").text("spec", "replicas")).isEqualTo("5");
-        assertThat(api.mergePatch(DEPLOYMENTS + "/web/scale", "{\"spec\":{\"replicas\":-1}}").code())
+        assertThat(
+                        api.mergePatch(DEPLOYMENTS + "/web/scale", "{\"spec\":{\"replicas\":-1}}")
+                                .code())
                 .isEqualTo(422);
     }
 
@@ -160,7 +167,8 @@ class KubernetesApiTest {
         String continueToken = first.text("metadata", "continue");
 
         api.post(CONFIG_MAPS, configMap("{\"name\":\"d\"}"));
-        InProcessApiClient.Response second = api.get(CONFIG_MAPS + "?limit=2&continue=" + continueToken);
+        InProcessApiClient.Response second =
+                api.get(CONFIG_MAPS + "?limit=2&continue=" + continueToken);
         assertThat(second.json().items("items")).hasSize(1);
         assertThat(second.json().items("items").getFirst().path("metadata").path("name").asText())
                 .isEqualTo("c");
@@ -213,7 +221,8 @@ class KubernetesApiTest {
 
     @Test
     void storesNothingInADryRun() {
-        InProcessApiClient.Response dryRun = api.post(CONFIG_MAPS + "?dryRun=All", configMap("{\"name\":\"a\"}"));
+        InProcessApiClient.Response dryRun =
+                api.post(CONFIG_MAPS + "?dryRun=All", configMap("{\"name\":\"a\"}"));
         assertThat(dryRun.code()).isEqualTo(201);
         assertThat(dryRun.text("metadata", "resourceVersion")).isEmpty();
         assertThat(api.get(CONFIG_MAPS + "/a").code()).isEqualTo(404);
@@ -229,7 +238,8 @@ class KubernetesApiTest {
     void handlesUnknownFieldsAccordingToFieldValidation() {
         String body =
                 "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"a\"},\"dada\":{}}";
-        InProcessApiClient.Response strict = api.post(CONFIG_MAPS + "?fieldValidation=Strict", body);
+        InProcessApiClient.Response strict =
+                api.post(CONFIG_MAPS + "?fieldValidation=Strict", body);
         assertThat(strict.code()).isEqualTo(400);
         assertThat(strict.text("message")).contains("unknown field \"dada\"");
         InProcessApiClient.Response warned = api.post(CONFIG_MAPS, body);

@@ -20,9 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Compares RBAC with roles and responses recorded from a real kube-apiserver.
- */
+/** Compares RBAC with roles and responses recorded from a real kube-apiserver. */
 final class RbacConformanceTest {
     private static final List<String> ROLES = List.of("view", "edit", "admin");
     private static final Set<String> NON_KUBERNETES_GROUPS =
@@ -51,7 +49,9 @@ final class RbacConformanceTest {
         assertThat(
                         expandPermissions(
                                 portolanRole.rules().stream()
-                                        .filter(rule -> !NON_KUBERNETES_GROUPS.containsAll(rule.apiGroups()))))
+                                        .filter(rule ->
+                                                !NON_KUBERNETES_GROUPS.containsAll(
+                                                        rule.apiGroups()))))
                 .hasSameElementsAs(expandPermissions(kubernetesRules));
     }
 
@@ -61,13 +61,15 @@ final class RbacConformanceTest {
                 .isNotEmpty()
                 .allSatisfy(line -> {
                     String[] row = line.split(" ", 5);
-                    InProcessApiClient.Response response = api.callAs(row[1], row[2], row[3], row[4]);
+                    InProcessApiClient.Response response =
+                            api.callAs(row[1], row[2], row[3], row[4]);
                     assertThat(response.code()).as(response.text("message")).hasToString(row[0]);
                 });
     }
 
     private static Set<AccessRequest> expandPermissions(Stream<RbacRule> rules) {
-        return rules.flatMap(rule -> rule.allowedRequests(Namespace.NONE)).collect(Collectors.toSet());
+        return rules.flatMap(rule -> rule.allowedRequests(Namespace.NONE))
+                .collect(Collectors.toSet());
     }
 
     private static List<String> splitOnCommas(String text) {

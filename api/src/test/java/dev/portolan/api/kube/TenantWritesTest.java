@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests that a tenant cannot gain permissions by writing objects that Portolan acts on with its own credentials. In the namespace {@code default}, the user edda has the role {@code edit} and ada has {@code admin}.
+ * Tests that a tenant cannot gain permissions by writing objects that Portolan acts on with its own
+ * credentials. In the namespace {@code default}, the user edda has the role {@code edit} and ada
+ * has {@code admin}.
  */
 final class TenantWritesTest {
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
@@ -348,8 +350,10 @@ final class TenantWritesTest {
         expect(201, "root", "POST", bindings, binding(user, verb));
     }
 
-    private InProcessApiClient.Response expect(int code, String user, String method, String path, String json) {
-        InProcessApiClient.Response response = api.callAs(user, method, path, json.replace('\'', '"'));
+    private InProcessApiClient.Response expect(
+            int code, String user, String method, String path, String json) {
+        InProcessApiClient.Response response =
+                api.callAs(user, method, path, json.replace('\'', '"'));
         assertThat(response.code())
                 .as("%s %s: %s", method, path, response.text("message"))
                 .isEqualTo(code);

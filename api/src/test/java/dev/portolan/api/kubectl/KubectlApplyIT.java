@@ -16,7 +16,8 @@ class KubectlApplyIT {
 
         String newer =
                 kubectl.writeFile(
-                        "newer.yaml", KubectlManifests.DEPLOYMENT.replace("nginx:1.27", "nginx:1.28"));
+                        "newer.yaml",
+                        KubectlManifests.DEPLOYMENT.replace("nginx:1.27", "nginx:1.28"));
         assertThat(kubectl.run("apply", "-f", newer).assertSuccess()).contains("configured");
 
         assertThat(
@@ -36,20 +37,25 @@ class KubectlApplyIT {
 
     @Test
     void applyUpdatesAPlacementPolicy(KubectlRunner kubectl) {
-        kubectl.run("apply", "-f", kubectl.writeFile("policy.yaml", KubectlManifests.POLICY)).assertSuccess();
+        kubectl.run("apply", "-f", kubectl.writeFile("policy.yaml", KubectlManifests.POLICY))
+                .assertSuccess();
         String newer =
                 kubectl.writeFile(
-                        "policy2.yaml", KubectlManifests.POLICY.replace("priority: 3", "priority: 7"));
+                        "policy2.yaml",
+                        KubectlManifests.POLICY.replace("priority: 3", "priority: 7"));
         assertThat(kubectl.run("apply", "-f", newer).assertSuccess())
                 .contains("placementpolicy.portolan.dev/web configured");
-        assertThat(kubectl.run("get", "pp", "web", "-o", "jsonpath={.spec.priority}").assertSuccess())
+        assertThat(
+                        kubectl.run("get", "pp", "web", "-o", "jsonpath={.spec.priority}")
+                                .assertSuccess())
                 .isEqualTo("7");
     }
 
     @Test
     void warnsOfAPolicyThatSelectsNothingOrNamesAnUnknownCluster(KubectlRunner kubectl) {
         String policy = KubectlManifests.POLICY + "  clusterAffinity: {clusterNames: [atlantis]}\n";
-        KubectlRunner.Result result = kubectl.run("apply", "-f", kubectl.writeFile("atlantis.yaml", policy));
+        KubectlRunner.Result result =
+                kubectl.run("apply", "-f", kubectl.writeFile("atlantis.yaml", policy));
         assertThat(result.assertSuccess()).contains("created");
         assertThat(result.err())
                 .contains(
@@ -67,7 +73,8 @@ class KubectlApplyIT {
         kubectl.run("apply", "-f", file).assertSuccess();
         String newer =
                 kubectl.writeFile(
-                        "dry2.yaml", KubectlManifests.DEPLOYMENT.replace("replicas: 2", "replicas: 5"));
+                        "dry2.yaml",
+                        KubectlManifests.DEPLOYMENT.replace("replicas: 2", "replicas: 5"));
         KubectlRunner.Result diff = kubectl.run("diff", "-f", newer);
         assertThat(diff.exitCode()).as(diff.err()).isEqualTo(1);
         assertThat(diff.out()).contains("-  replicas: 2", "+  replicas: 5");

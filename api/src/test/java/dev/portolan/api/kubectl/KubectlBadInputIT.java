@@ -12,7 +12,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Tests the errors that kubectl shows for common mistakes, and that a rejected manifest stores nothing.
+ * Tests the errors that kubectl shows for common mistakes, and that a rejected manifest stores
+ * nothing.
  */
 @ExtendWith(KubectlExtension.class)
 class KubectlBadInputIT {
@@ -29,7 +30,8 @@ class KubectlBadInputIT {
                         "apply",
                         "--validate=warn",
                         "-f",
-                        kubectl.writeFile("bad.yaml", KubectlManifests.POLICY + "  clusterz: [x]\n"));
+                        kubectl.writeFile(
+                                "bad.yaml", KubectlManifests.POLICY + "  clusterz: [x]\n"));
         assertThat(result.assertSuccess()).contains("created");
         assertThat(result.err()).contains("unknown field \"spec.clusterz\"");
         assertThat(kubectl.run("get", "pp", "web", "-o", "yaml").assertSuccess())
@@ -38,7 +40,8 @@ class KubectlBadInputIT {
 
     @Test
     void rejectsAValueOfTheWrongType(KubectlRunner kubectl) {
-        assertApplyRejected(kubectl, KubectlManifests.POLICY.replace("priority: 3", "priority: high"))
+        assertApplyRejected(
+                        kubectl, KubectlManifests.POLICY.replace("priority: 3", "priority: high"))
                 .contains("is invalid", "spec.priority");
     }
 
@@ -67,7 +70,10 @@ class KubectlBadInputIT {
 
     @Test
     void rejectsAnInvalidName(KubectlRunner kubectl) {
-        assertApplyRejected(kubectl, KubectlManifests.POLICY.replace("name: web\nspec", "name: Not_A_Name\nspec"))
+        assertApplyRejected(
+                        kubectl,
+                        KubectlManifests.POLICY.replace(
+                                "name: web\nspec", "name: Not_A_Name\nspec"))
                 .contains("metadata.name", "lower-case");
     }
 
@@ -86,7 +92,10 @@ class KubectlBadInputIT {
 
     @Test
     void rejectsAnUnknownKind(KubectlRunner kubectl) {
-        assertApplyRejected(kubectl, KubectlManifests.POLICY.replace("kind: PlacementPolicy", "kind: PlacementPolice"))
+        assertApplyRejected(
+                        kubectl,
+                        KubectlManifests.POLICY.replace(
+                                "kind: PlacementPolicy", "kind: PlacementPolice"))
                 .contains("no matches for kind \"PlacementPolice\"");
     }
 
@@ -107,7 +116,8 @@ class KubectlBadInputIT {
 
     private static org.assertj.core.api.AbstractStringAssert<?> assertApplyRejected(
             KubectlRunner kubectl, String manifest) {
-        KubectlRunner.Result result = kubectl.run("apply", "-f", kubectl.writeFile("bad.yaml", manifest));
+        KubectlRunner.Result result =
+                kubectl.run("apply", "-f", kubectl.writeFile("bad.yaml", manifest));
         String stderr = result.assertFailure();
         assertThat(kubectl.run("get", "pp,deploy", "-o", "name").assertSuccess()).isEmpty();
         return assertThat(stderr);

@@ -8,14 +8,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
 
-/**
- * Table-driven tests of common kubectl commands. Each table runs in order in its own namespace.
- */
+/** Table-driven tests of common kubectl commands. Each table runs in order in its own namespace. */
 @ExtendWith(KubectlExtension.class)
 class KubectlCommonCommandsIT {
-    /**
- * A command, whether it must succeed, and a text that its output must contain.
- */
+    /** A command, whether it must succeed, and a text that its output must contain. */
     private record CommandCase(boolean succeeds, String expectedOutput, List<String> command) {
         static CommandCase prints(String text, String... command) {
             return new CommandCase(true, text, List.of(command));
@@ -30,7 +26,9 @@ class KubectlCommonCommandsIT {
             softly.assertThat(result.exitCode() == 0)
                     .as("%s succeeds; stderr: %s", command, result.err())
                     .isEqualTo(succeeds);
-            softly.assertThat(result.out() + result.err()).as("%s", command).contains(expectedOutput);
+            softly.assertThat(result.out() + result.err())
+                    .as("%s", command)
+                    .contains(expectedOutput);
         }
     }
 
@@ -45,8 +43,10 @@ class KubectlCommonCommandsIT {
                             "none",
                             "--image=x",
                             "--replicas=0"),
-                    CommandCase.prints("0", "get", "deploy", "none", "-o", "jsonpath={.spec.replicas}"),
-                    CommandCase.prints("settings created", "create", "cm", "settings", "--from-literal=a=b"),
+                    CommandCase.prints(
+                            "0", "get", "deploy", "none", "-o", "jsonpath={.spec.replicas}"),
+                    CommandCase.prints(
+                            "settings created", "create", "cm", "settings", "--from-literal=a=b"),
                     CommandCase.prints(
                             "token created",
                             "create",
@@ -54,7 +54,8 @@ class KubectlCommonCommandsIT {
                             "generic",
                             "token",
                             "--from-literal=key=value"),
-                    CommandCase.prints("dmFsdWU=", "get", "secret", "token", "-o", "jsonpath={.data.key}"),
+                    CommandCase.prints(
+                            "dmFsdWU=", "get", "secret", "token", "-o", "jsonpath={.data.key}"),
                     CommandCase.prints("robot created", "create", "serviceaccount", "robot"),
                     CommandCase.prints("everyday created", "create", "namespace", "everyday"),
                     CommandCase.prints("once created", "create", "job", "once", "--image=busybox"),
@@ -67,7 +68,8 @@ class KubectlCommonCommandsIT {
                             "--schedule=0 3 * * *"),
                     CommandCase.prints(
                             "plain created", "create", "service", "clusterip", "plain", "--tcp=80"),
-                    CommandCase.prints("front created", "create", "ingress", "front", "--rule=a.b/=plain:80"),
+                    CommandCase.prints(
+                            "front created", "create", "ingress", "front", "--rule=a.b/=plain:80"),
                     CommandCase.prints(
                             "reader created",
                             "create",
@@ -110,7 +112,8 @@ class KubectlCommonCommandsIT {
             List.of(
                     CommandCase.prints("labeled", "label", "deploy", "hello", "tier=edge"),
                     CommandCase.prints("annotated", "annotate", "deploy", "hello", "note=x"),
-                    CommandCase.prints("image updated", "set", "image", "deploy/hello", "nginx=nginx:2"),
+                    CommandCase.prints(
+                            "image updated", "set", "image", "deploy/hello", "nginx=nginx:2"),
                     CommandCase.prints("env updated", "set", "env", "deploy/hello", "A=b"),
                     CommandCase.prints(
                             "resource requirements updated",
@@ -140,8 +143,10 @@ class KubectlCommonCommandsIT {
                             {"status": {"observedGeneration": 99, "replicas": 2, "updatedReplicas": 2,
                               "readyReplicas": 2, "availableReplicas": 2}}
                             """),
-                    CommandCase.prints("successfully rolled out", "rollout", "status", "deploy/hello"),
-                    CommandCase.failsWith("no rollout history found", "rollout", "undo", "deploy/hello"));
+                    CommandCase.prints(
+                            "successfully rolled out", "rollout", "status", "deploy/hello"),
+                    CommandCase.failsWith(
+                            "no rollout history found", "rollout", "undo", "deploy/hello"));
 
     private static final List<CommandCase> READ_COMMANDS =
             List.of(
@@ -182,7 +187,8 @@ class KubectlCommonCommandsIT {
         assertThat(kubectl.run("diff", "-f", file).assertSuccess()).isEmpty();
         String changed =
                 kubectl.writeFile(
-                        "changed.yaml", KubectlManifests.DEPLOYMENT.replace("replicas: 2", "replicas: 5"));
+                        "changed.yaml",
+                        KubectlManifests.DEPLOYMENT.replace("replicas: 2", "replicas: 5"));
         KubectlRunner.Result diff = kubectl.run("diff", "-f", changed);
         assertThat(diff.exitCode()).isEqualTo(1);
         assertThat(diff.out()).contains("-  replicas: 2", "+  replicas: 5");

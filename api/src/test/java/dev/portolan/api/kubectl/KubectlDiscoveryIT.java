@@ -3,8 +3,8 @@ package dev.portolan.api.kubectl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.TestApiServer;
-import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.api.security.UserIdentity;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,7 +46,8 @@ class KubectlDiscoveryIT {
         Path file = Path.of(kubectl.writeFile("certificate", ""));
         server.kubeconfig(
                         new Kubeconfig.ClientCertificate(
-                                server.authority().issueClient(UserIdentity.administrator("alice"))))
+                                server.authority()
+                                        .issueClient(UserIdentity.administrator("alice"))))
                 .write(file);
         assertThat(kubectl.run(Map.of("KUBECONFIG", file.toString()), "get", "ns").assertSuccess())
                 .contains("portolan-system");

@@ -18,14 +18,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * A JUnit extension that injects a {@link KubectlRunner} with a fresh namespace, and the API server that all test classes share. Tests are skipped if kubectl is not installed.
+ * A JUnit extension that injects a {@link KubectlRunner} with a fresh namespace, and the API server
+ * that all test classes share. Tests are skipped if kubectl is not installed.
  */
 final class KubectlExtension implements BeforeAllCallback, ParameterResolver {
     private static final AtomicInteger NAMESPACE_COUNTER = new AtomicInteger();
 
-    /**
- * The shared server and kubectl's working directory.
- */
+    /** The shared server and kubectl's working directory. */
     private record Session(TestApiServer server, Path binary, Path directory)
             implements AutoCloseable {
         static Session open() {

@@ -13,7 +13,8 @@ import java.util.Map;
 class KubectlGetIT {
     @Test
     void printsDefaultAndWideTables(KubectlRunner kubectl) {
-        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT)).assertSuccess();
+        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT))
+                .assertSuccess();
         assertThat(kubectl.run("get", "deploy").assertSuccess())
                 .contains("NAME", "READY", "web", "0/2")
                 .doesNotContain("nginx");
@@ -23,7 +24,8 @@ class KubectlGetIT {
 
     @Test
     void printsYamlJsonNamesAndDescriptions(KubectlRunner kubectl) {
-        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT)).assertSuccess();
+        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT))
+                .assertSuccess();
         assertThat(kubectl.run("get", "deploy", "web", "-o", "yaml").assertSuccess())
                 .contains(
                         "apiVersion: apps/v1",
@@ -46,7 +48,8 @@ class KubectlGetIT {
                             "apply",
                             "-f",
                             kubectl.writeFile(
-                                    tier + ".yaml", KubectlManifests.configMap(tier, "tier: " + tier)))
+                                    tier + ".yaml",
+                                    KubectlManifests.configMap(tier, "tier: " + tier)))
                     .assertSuccess();
         }
         assertThat(names(kubectl, "-l", "tier=edge")).isEqualTo("edge");
@@ -62,7 +65,8 @@ class KubectlGetIT {
         kubectl.run(
                         "apply",
                         "-f",
-                        kubectl.writeFile("lone.yaml", KubectlManifests.configMap("lone", "which: here")))
+                        kubectl.writeFile(
+                                "lone.yaml", KubectlManifests.configMap("lone", "which: here")))
                 .assertSuccess();
         assertThat(kubectl.run("get", "cm", "-A", "-l", "which=here").assertSuccess())
                 .contains("NAMESPACE", "lone");
@@ -70,7 +74,8 @@ class KubectlGetIT {
 
     @Test
     void watchPrintsChanges(KubectlRunner kubectl) {
-        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT)).assertSuccess();
+        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT))
+                .assertSuccess();
         try (KubectlRunner.RunningCommand watch =
                 kubectl.start(
                         Map.of(),
@@ -90,7 +95,8 @@ class KubectlGetIT {
 
     @Test
     void waitMatchesAFieldAndRolloutStatusTimesOut(KubectlRunner kubectl) {
-        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT)).assertSuccess();
+        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT))
+                .assertSuccess();
         kubectl.run("wait", "deploy/web", "--for=jsonpath={.spec.replicas}=2", "--timeout=10s")
                 .assertSuccess();
         assertThat(kubectl.run("rollout", "status", "deploy/web", "--timeout=1s").assertFailure())

@@ -1,8 +1,6 @@
 package dev.portolan.api.kubectl;
 
-/**
- * Sample manifests for the kubectl tests.
- */
+/** Sample manifests for the kubectl tests. */
 final class KubectlManifests {
     static final String DEPLOYMENT =
             """

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import java.util.List;
 
 /**
- * Tests RBAC through kubectl. An administrator binds roles, and then runs commands as each user by impersonation.
+ * Tests RBAC through kubectl. An administrator binds roles, and then runs commands as each user by
+ * impersonation.
  */
 @ExtendWith(KubectlExtension.class)
 class KubectlRbacIT {
@@ -29,9 +30,7 @@ class KubectlRbacIT {
                     "create role one -n team --verb=get --resource=secrets --resource-name=hidden",
                     "create rolebinding one -n team --role=one --serviceaccount=team:robot");
 
-    /**
- * A command, whether it must succeed, and a text that its output must contain.
- */
+    /** A command, whether it must succeed, and a text that its output must contain. */
     private record CommandCase(String command, boolean succeeds, String expectedOutput) {}
 
     private static final List<CommandCase> CASES =
@@ -64,7 +63,8 @@ class KubectlRbacIT {
                             "create deployment web -n team --image=nginx " + AS_EDDA,
                             true,
                             "web created"),
-                    new CommandCase("scale deployment web -n team --replicas=3 " + AS_EDDA, true, "scaled"),
+                    new CommandCase(
+                            "scale deployment web -n team --replicas=3 " + AS_EDDA, true, "scaled"),
                     new CommandCase(
                             "create role more -n team --verb=get --resource=configmaps " + AS_EDDA,
                             false,
@@ -82,7 +82,8 @@ class KubectlRbacIT {
                                     + AS_ADA,
                             false,
                             "attempting to grant RBAC permissions not currently held"),
-                    new CommandCase("auth can-i create deployments -n team " + AS_EDDA, true, "yes"),
+                    new CommandCase(
+                            "auth can-i create deployments -n team " + AS_EDDA, true, "yes"),
                     new CommandCase("auth can-i create deployments " + AS_EDDA, false, "no"),
                     new CommandCase("auth can-i --list -n team " + AS_VERA, true, "configmaps"),
                     new CommandCase("auth can-i * *", true, "yes"),
@@ -115,7 +116,9 @@ class KubectlRbacIT {
             softly.assertThat(result.exitCode() == 0)
                     .as("%s succeeds; stderr: %s", commandCase.command(), result.err())
                     .isEqualTo(commandCase.succeeds());
-            softly.assertThat(result.out() + result.err()).as(commandCase.command()).contains(commandCase.expectedOutput());
+            softly.assertThat(result.out() + result.err())
+                    .as(commandCase.command())
+                    .contains(commandCase.expectedOutput());
         }
         softly.assertAll();
     }

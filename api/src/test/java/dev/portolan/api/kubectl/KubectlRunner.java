@@ -25,30 +25,25 @@ final class KubectlRunner {
     private final List<String> commonArguments;
 
     /**
- * Creates the runner.
- * @param commonArguments arguments to add to every command
- */
+     * Creates the runner.
+     *
+     * @param commonArguments arguments to add to every command
+     */
     KubectlRunner(Path binary, Path directory, List<String> commonArguments) {
         this.binary = binary;
         this.directory = directory;
         this.commonArguments = List.copyOf(commonArguments);
     }
 
-    /**
- * The exit code and output of a finished command.
- */
+    /** The exit code and output of a finished command. */
     record Result(int exitCode, String out, String err) {
-        /**
- * Asserts that the command succeeded, and returns its standard output.
- */
+        /** Asserts that the command succeeded, and returns its standard output. */
         String assertSuccess() {
             assertThat(exitCode).as("exit; stderr: %s; stdout: %s", err, out).isZero();
             return out;
         }
 
-        /**
- * Asserts that the command failed, and returns its standard error.
- */
+        /** Asserts that the command failed, and returns its standard error. */
         String assertFailure() {
             assertThat(exitCode).as("exit; stdout: %s", out).isNotZero();
             return err;
@@ -59,9 +54,7 @@ final class KubectlRunner {
         return directory.resolve("kubeconfig");
     }
 
-    /**
- * Runs kubectl and waits for it to exit.
- */
+    /** Runs kubectl and waits for it to exit. */
     Result run(String... arguments) {
         return run(Map.of(), arguments);
     }
@@ -88,9 +81,7 @@ final class KubectlRunner {
         return new Result(running.process.exitValue(), running.out(), running.err());
     }
 
-    /**
- * Starts kubectl without waiting.
- */
+    /** Starts kubectl without waiting. */
     RunningCommand start(Map<String, String> environment, String... arguments) {
         List<String> command =
                 new ArrayList<>(
@@ -117,9 +108,7 @@ final class KubectlRunner {
         }
     }
 
-    /**
- * Writes a file to the working directory and returns its path, for example for {@code -f}.
- */
+    /** Writes a file to the working directory and returns its path, for example for {@code -f}. */
     String writeFile(String name, String content) {
         try {
             Path file = directory.resolve(name);
@@ -130,9 +119,7 @@ final class KubectlRunner {
         }
     }
 
-    /**
- * A kubectl process in the background. Closing kills it.
- */
+    /** A kubectl process in the background. Closing kills it. */
     record RunningCommand(Process process, Path outFile, Path errFile) implements AutoCloseable {
         String out() {
             return read(outFile);

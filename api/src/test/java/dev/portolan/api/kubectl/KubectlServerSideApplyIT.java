@@ -59,7 +59,8 @@ class KubectlServerSideApplyIT {
         assertThat(data(kubectl)).contains("green", "size");
     }
 
-    private static KubectlRunner.Result apply(KubectlRunner kubectl, String manager, String manifest) {
+    private static KubectlRunner.Result apply(
+            KubectlRunner kubectl, String manager, String manifest) {
         return kubectl.run(
                 "apply",
                 "--server-side",

@@ -46,7 +46,8 @@ class KubectlUpdateDeleteIT {
 
     @Test
     void refusesAStrategicPatchOfAPolicy(KubectlRunner kubectl) {
-        kubectl.run("apply", "-f", kubectl.writeFile("policy.yaml", KubectlManifests.POLICY)).assertSuccess();
+        kubectl.run("apply", "-f", kubectl.writeFile("policy.yaml", KubectlManifests.POLICY))
+                .assertSuccess();
         assertThat(
                         kubectl.run(
                                         "patch",
@@ -182,7 +183,10 @@ class KubectlUpdateDeleteIT {
 
     @Test
     void deletesByLabelSelector(KubectlRunner kubectl) {
-        kubectl.run("apply", "-f", kubectl.writeFile("a.yaml", KubectlManifests.configMap("a", "go: away")))
+        kubectl.run(
+                        "apply",
+                        "-f",
+                        kubectl.writeFile("a.yaml", KubectlManifests.configMap("a", "go: away")))
                 .assertSuccess();
         kubectl.run(
                         "apply",
@@ -227,7 +231,8 @@ class KubectlUpdateDeleteIT {
     }
 
     private static void applyWeb(KubectlRunner kubectl) {
-        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT)).assertSuccess();
+        kubectl.run("apply", "-f", kubectl.writeFile("web.yaml", KubectlManifests.DEPLOYMENT))
+                .assertSuccess();
     }
 
     private static String field(KubectlRunner kubectl, String object, String path) {

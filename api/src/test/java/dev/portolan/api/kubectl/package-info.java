@@ -1,6 +1,4 @@
-/**
- * Integration tests that run the real kubectl against the API server.
- */
+/** Integration tests that run the real kubectl against the API server. */
 @NullMarked
 package dev.portolan.api.kubectl;
 

@@ -31,9 +31,7 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/**
- * Tests server certificate renewal with real TLS handshakes against {@link HttpsListener}.
- */
+/** Tests server certificate renewal with real TLS handshakes against {@link HttpsListener}. */
 class CertificateRenewalIT {
     private static final String HOST = "api.example.org";
 
@@ -89,13 +87,17 @@ class CertificateRenewalIT {
                 ServingEndpoint.of("127.0.0.1", 0, authority)
                         .withSecurity(
                                 new EndpointSecurity(
-                                        BearerTokens.NONE, Optional.empty(), files, AuditLog.DISABLED)),
+                                        BearerTokens.NONE,
+                                        Optional.empty(),
+                                        files,
+                                        AuditLog.DISABLED)),
                 UnaryOperator.identity(),
                 request -> request.response().end(),
                 () -> {});
     }
 
-    private X509Certificate servedCertificate(HttpsListener listener, String host) throws IOException {
+    private X509Certificate servedCertificate(HttpsListener listener, String host)
+            throws IOException {
         try (var socket =
                 (SSLSocket)
                         Pem.sslContextTrusting("test", authority.certificatePem())

@@ -9,7 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests JSON patch and JSON merge patch with examples based on the appendices of RFC 6902 and RFC 7386.
+ * Tests JSON patch and JSON merge patch with examples based on the appendices of RFC 6902 and RFC
+ * 7386.
  */
 class JsonPatchTest {
     @ParameterizedTest
@@ -54,7 +55,8 @@ class JsonPatchTest {
                 "{'a':1} | [{'op':'add','path':'a','value':2}]      | MALFORMED",
                 "{'a':1} | {'a':2}                                  | MALFORMED",
             })
-    void rejectsMalformedAndInapplicableOperations(String object, String patch, PatchResult.Reason reason) {
+    void rejectsMalformedAndInapplicableOperations(
+            String object, String patch, PatchResult.Reason reason) {
         assertThat(JsonPatch.apply((ObjectNode) json(object), json(patch)))
                 .isInstanceOfSatisfying(
                         PatchResult.Rejected.class,

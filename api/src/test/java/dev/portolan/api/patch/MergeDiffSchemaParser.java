@@ -3,12 +3,12 @@ package dev.portolan.api.patch;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
-import dev.portolan.api.schema.SchemaField;
-import dev.portolan.api.schema.SchemaField.MergeRule;
 import dev.portolan.api.schema.Schema;
-import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
+import dev.portolan.api.schema.Schema.Scalar;
+import dev.portolan.api.schema.SchemaField;
+import dev.portolan.api.schema.SchemaField.MergeRule;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,9 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A parser for the schema language of structured-merge-diff, which its conformance cases use.
- */
+/** A parser for the schema language of structured-merge-diff, which its conformance cases use. */
 final class MergeDiffSchemaParser {
     private final JsonNode types;
 

@@ -18,16 +18,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Runs conformance cases extracted from the tests of structured-merge-diff.
- */
+/** Runs conformance cases extracted from the tests of structured-merge-diff. */
 class ServerSideApplyCasesTest {
     private static final String FILE = "smd-cases.json";
     private static final String EXCLUDED = "smd-cases-excluded.txt";
 
     /**
- * A schema that the case file refers to but does not contain, reconstructed from the expected results.
- */
+     * A schema that the case file refers to but does not contain, reconstructed from the expected
+     * results.
+     */
     private static final JsonNode OVERRIDES =
             EmbeddedJson.parse(
                     """
@@ -74,16 +73,23 @@ class ServerSideApplyCasesTest {
     private void run(JsonNode file, JsonNode testCase) {
         switch (testCase.path("kind").asText()) {
             case "toset" ->
-                    expect("set", FieldSetCollector.collect(schema(file, testCase), testCase.get("object")), testCase.get("set"));
+                    expect(
+                            "set",
+                            FieldSetCollector.collect(
+                                    schema(file, testCase), testCase.get("object")),
+                            testCase.get("set"));
             case "symdiff" -> {
                 FieldDiff diff =
-                        FieldDiffer.compare(schema(file, testCase), testCase.get("lhs"), testCase.get("rhs"));
+                        FieldDiffer.compare(
+                                schema(file, testCase), testCase.get("lhs"), testCase.get("rhs"));
                 expect("removed", diff.removed(), testCase.get("removed"));
                 expect("modified", diff.modified(), testCase.get("modified"));
                 expect("added", diff.added(), testCase.get("added"));
             }
             case "mergeTriplet" -> {
-                JsonNode out = ApplyMerger.merge(schema(file, testCase), testCase.get("lhs"), testCase.get("rhs"));
+                JsonNode out =
+                        ApplyMerger.merge(
+                                schema(file, testCase), testCase.get("lhs"), testCase.get("rhs"));
                 if (!JsonEquality.equal(out, testCase.get("out"))) {
                     mismatches.add("merged to " + out + ", expected " + testCase.get("out"));
                 }
@@ -113,7 +119,8 @@ class ServerSideApplyCasesTest {
         Schema schema = parserSchema(file, testCase.path("parser").asText());
         JsonNode live = JsonNodeFactory.instance.objectNode();
         FieldOwnership ownership = FieldOwnership.NONE;
-        boolean expectsFailure = !testCase.has("expectedObject") && !testCase.has("expectedManaged");
+        boolean expectsFailure =
+                !testCase.has("expectedObject") && !testCase.has("expectedManaged");
         boolean failed = false;
         for (JsonNode op : testCase.path("ops")) {
             if (op.path("op").asText().equals("ChangeParser")) {
@@ -164,18 +171,20 @@ class ServerSideApplyCasesTest {
         };
     }
 
-    /**
- * Returns the part of an object that a manager owns.
- */
+    /** Returns the part of an object that a manager owns. */
     private static JsonNode extract(Schema schema, JsonNode live, FieldSet owned) {
         FieldSet all = FieldSetCollector.collect(schema, live).withNamedFields(schema);
         return FieldRemover.remove(schema, live, all.difference(owned.withNamedFields(schema)));
     }
 
-    private void expectConflicts(Map<ManagerId, FieldOwnership.VersionedSet> conflicts, JsonNode op) {
+    private void expectConflicts(
+            Map<ManagerId, FieldOwnership.VersionedSet> conflicts, JsonNode op) {
         Set<String> actual = new java.util.TreeSet<>();
         conflicts.forEach((id, managerFields) ->
-                managerFields.fields().paths().forEach(path -> actual.add(id.name() + encoded(path))));
+                managerFields
+                        .fields()
+                        .paths()
+                        .forEach(path -> actual.add(id.name() + encoded(path))));
         Set<String> expected = new java.util.TreeSet<>();
         op.path("conflicts")
                 .forEach(conflict -> {
@@ -189,7 +198,8 @@ class ServerSideApplyCasesTest {
     }
 
     private void expectState(JsonNode testCase, JsonNode live, FieldOwnership ownership) {
-        if (testCase.has("expectedObject") && !JsonEquality.equal(live, testCase.get("expectedObject"))) {
+        if (testCase.has("expectedObject")
+                && !JsonEquality.equal(live, testCase.get("expectedObject"))) {
             mismatches.add("object " + live + ", expected " + testCase.get("expectedObject"));
         }
         if (!testCase.has("expectedManaged")) {
@@ -207,7 +217,9 @@ class ServerSideApplyCasesTest {
         ownership
                 .byManager()
                 .forEach((id, managerFields) ->
-                        actual.put(id.name(), managerFields.apiVersion() + sorted(managerFields.fields())));
+                        actual.put(
+                                id.name(),
+                                managerFields.apiVersion() + sorted(managerFields.fields())));
         if (!actual.equals(expected)) {
             mismatches.add("managers " + actual + ", expected " + expected);
         }

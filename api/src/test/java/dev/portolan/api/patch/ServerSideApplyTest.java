@@ -43,7 +43,8 @@ class ServerSideApplyTest {
         return ((Applied) result).object();
     }
 
-    private static ApplyResult apply(Optional<Document> live, Document config, FieldManager manager) {
+    private static ApplyResult apply(
+            Optional<Document> live, Document config, FieldManager manager) {
         return ServerSideApply.apply(DEPLOYMENT, live, config, manager, false, NOON);
     }
 
@@ -81,7 +82,8 @@ class ServerSideApplyTest {
 
     @Test
     void changingAnotherManagersFieldConflicts() {
-        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document live =
+                assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         ApplyResult result =
                 apply(Optional.of(live), deployment("", "\"replicas\": 5, \"paused\": true"), BOB);
         assertThat(result).isInstanceOf(Conflicts.class);
@@ -91,8 +93,10 @@ class ServerSideApplyTest {
 
     @Test
     void managersThatApplyTheSameValueShareOwnership() {
-        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
-        Document both = assertApplied(apply(Optional.of(live), deployment("", "\"replicas\": 2"), BOB));
+        Document live =
+                assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document both =
+                assertApplied(apply(Optional.of(live), deployment("", "\"replicas\": 2"), BOB));
         assertThat(ownedPaths(both, "alice")).containsExactly(".spec.replicas");
         assertThat(ownedPaths(both, "bob")).containsExactly(".spec.replicas");
         Document released = assertApplied(apply(Optional.of(both), deployment("", ""), ALICE));
@@ -102,7 +106,8 @@ class ServerSideApplyTest {
 
     @Test
     void forceTakesTheFieldFromItsOwner() {
-        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document live =
+                assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document forced =
                 assertApplied(
                         ServerSideApply.apply(
@@ -144,7 +149,8 @@ class ServerSideApplyTest {
                         + " [{\"containerPort\": 80}]}]}}";
         Document live = assertApplied(apply(Optional.empty(), deployment("", withImage), ALICE));
         Document both = assertApplied(apply(Optional.of(live), deployment("", withPort), BOB));
-        Document remaining = assertApplied(apply(Optional.of(both), deployment("", "\"replicas\": 1"), ALICE));
+        Document remaining =
+                assertApplied(apply(Optional.of(both), deployment("", "\"replicas\": 1"), ALICE));
         assertThat(remaining.at("spec", "template", "spec", "containers").toString())
                 .isEqualTo("[{\"name\":\"web\",\"ports\":[{\"containerPort\":80}]}]");
         assertThat(ownedPaths(remaining, "bob"))
@@ -155,7 +161,8 @@ class ServerSideApplyTest {
 
     @Test
     void applyIsIdempotent() {
-        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document live =
+                assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         ApplyResult again =
                 ServerSideApply.apply(
                         DEPLOYMENT,
@@ -169,7 +176,8 @@ class ServerSideApplyTest {
 
     @Test
     void anUpdateOwnsWhatItChanged() {
-        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document live =
+                assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document scaled = live.edit(root -> root.withObject("/spec").put("replicas", 7));
         Document updated = ServerSideApply.update(DEPLOYMENT, Optional.of(live), scaled, BOB, NOON);
         assertThat(ownedPaths(updated, "alice")).isEmpty();
@@ -185,7 +193,8 @@ class ServerSideApplyTest {
 
     @Test
     void aSubresourceGetsItsOwnEntry() {
-        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document live =
+                assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document status = live.edit(root -> root.withObject("/status").put("readyReplicas", 2));
         Document updated =
                 ServerSideApply.update(
@@ -222,13 +231,15 @@ class ServerSideApplyTest {
         Document changed = deployment("", "\"replicas\": 4");
         Document forced = assertApplied(apply(Optional.of(live), changed, KUBECTL));
         assertThat(forced.at("spec", "replicas").asInt()).isEqualTo(4);
-        assertThat(forced.annotations().get(LastAppliedAnnotation.ANNOTATION)).contains("\"replicas\":4");
+        assertThat(forced.annotations().get(LastAppliedAnnotation.ANNOTATION))
+                .contains("\"replicas\":4");
         assertThat(apply(Optional.of(live), changed, ALICE)).isInstanceOf(Conflicts.class);
     }
 
     @Test
     void anEmptyManagedFieldsListStopsTracking() {
-        Document live = assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
+        Document live =
+                assertApplied(apply(Optional.empty(), deployment("", "\"replicas\": 2"), ALICE));
         Document reset = live.edit(root -> root.withObject("/metadata").putArray("managedFields"));
         Document updated = ServerSideApply.update(DEPLOYMENT, Optional.of(live), reset, BOB, NOON);
         assertThat(updated.has("metadata", "managedFields")).isFalse();

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import dev.portolan.api.schema.Schema;
+import dev.portolan.api.schema.Schema.ArraySchema;
+import dev.portolan.api.schema.Schema.ObjectSchema;
+import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.SchemaField;
 import dev.portolan.api.schema.SchemaField.MergeRule;
 import dev.portolan.api.schema.SchemaField.MergeRule.Strategy;
-import dev.portolan.api.schema.Schema;
-import dev.portolan.api.schema.Schema.Scalar;
-import dev.portolan.api.schema.Schema.ArraySchema;
-import dev.portolan.api.schema.Schema.ObjectSchema;
 
 import org.junit.jupiter.api.Test;
 
@@ -24,9 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Runs conformance cases extracted from Kubernetes' tests of strategic merge patch.
- */
+/** Runs conformance cases extracted from Kubernetes' tests of strategic merge patch. */
 class StrategicMergePatchCasesTest {
     private static final String FILE = "strategic-patch-cases.json";
 
@@ -58,7 +56,12 @@ class StrategicMergePatchCasesTest {
             JsonNode twoWay = caseNode.path("twoWayResult");
             JsonNode modified = twoWay.isMissingNode() ? caseNode.path("modified") : twoWay;
             if (caseNode.has("twoWayPatch")) {
-                patchCases.add(new PatchCase(id + " (two-way)", original, caseNode.get("twoWayPatch"), modified));
+                patchCases.add(
+                        new PatchCase(
+                                id + " (two-way)",
+                                original,
+                                caseNode.get("twoWayPatch"),
+                                modified));
             }
             if (caseNode.has("threeWayPatch") && caseNode.has("result")) {
                 patchCases.add(
@@ -107,7 +110,9 @@ class StrategicMergePatchCasesTest {
                 new MergeRule(
                         strategies.contains("merge")
                                 ? Strategy.MERGE
-                                : strategies.contains("replace") ? Strategy.REPLACE : Strategy.DEFAULT,
+                                : strategies.contains("replace")
+                                        ? Strategy.REPLACE
+                                        : Strategy.DEFAULT,
                         strategies.contains("retainKeys"),
                         node.path("patchMergeKey").asText());
         return new SchemaField(fieldSchema(types, node), "", Optional.empty(), rule);

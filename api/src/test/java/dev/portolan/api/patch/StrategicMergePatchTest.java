@@ -59,7 +59,9 @@ class StrategicMergePatchTest {
                         apply(
                                 schema("v1", "Service"),
                                 objectWith("spec", "{'ports':[{'port':80,'targetPort':8080}]}"),
-                                objectWith("spec", "{'ports':[{'port':80,'name':'http'},{'port':443}]}")))
+                                objectWith(
+                                        "spec",
+                                        "{'ports':[{'port':80,'name':'http'},{'port':443}]}")))
                 .isEqualTo(
                         new PatchResult.Patched(
                                 objectWith(
@@ -73,7 +75,9 @@ class StrategicMergePatchTest {
                         apply(
                                 schema("v1", "ConfigMap"),
                                 objectWith("metadata", "{'finalizers':['a','b']}"),
-                                objectWith("metadata", "{'$deleteFromPrimitiveList/finalizers':['a']}")))
+                                objectWith(
+                                        "metadata",
+                                        "{'$deleteFromPrimitiveList/finalizers':['a']}")))
                 .isEqualTo(new PatchResult.Patched(objectWith("metadata", "{'finalizers':['b']}")));
     }
 

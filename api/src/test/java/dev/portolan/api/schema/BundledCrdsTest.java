@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 
-import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
+import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementPlugin;
@@ -117,8 +117,11 @@ class BundledCrdsTest {
     private void compare(Schema schema, Type type, String path) {
         Class<?> rawType = rawType(type);
         switch (schema.resolved()) {
-            case ObjectSchema objectSchema when rawType == Map.class || rawType == ResourceVector.class ->
-                    check(objectSchema.additionalProperties().isPresent(), path + " should be a map");
+            case ObjectSchema objectSchema
+                    when rawType == Map.class || rawType == ResourceVector.class ->
+                    check(
+                            objectSchema.additionalProperties().isPresent(),
+                            path + " should be a map");
             case ObjectSchema objectSchema -> {
                 if (rawType.isRecord()) {
                     compareFields(objectSchema, rawType, path);
@@ -128,7 +131,8 @@ class BundledCrdsTest {
             }
             case ArraySchema arraySchema -> {
                 boolean isList =
-                        type instanceof ParameterizedType parameterized && parameterized.getRawType() != Optional.class;
+                        type instanceof ParameterizedType parameterized
+                                && parameterized.getRawType() != Optional.class;
                 check(isList, path + " is a list, not " + type);
                 if (isList) {
                     compare(arraySchema.items(), firstTypeArgument(type), path + "[]");
@@ -171,11 +175,16 @@ class BundledCrdsTest {
         Scalar.Type expected = isQuantity ? Scalar.Type.QUANTITY : scalarType(rawType);
         check(scalar.type() == expected, path + " is " + scalar.type() + ", not " + expected);
         boolean isTime = rawType == Instant.class;
-        check(isTime == scalar.format().equals("date-time"), path + " has format " + scalar.format());
+        check(
+                isTime == scalar.format().equals("date-time"),
+                path + " has format " + scalar.format());
     }
 
     private static Scalar.Type scalarType(Class<?> rawType) {
-        if (rawType == int.class || rawType == long.class || rawType == Long.class || rawType == Integer.class) {
+        if (rawType == int.class
+                || rawType == long.class
+                || rawType == Long.class
+                || rawType == Integer.class) {
             return Scalar.Type.INTEGER;
         }
         if (rawType == double.class || rawType == Double.class) {
@@ -190,9 +199,7 @@ class BundledCrdsTest {
         return rawType.isRecord() ? scalarType(jsonValueType(rawType)) : Scalar.Type.STRING;
     }
 
-    /**
- * Returns the type that a single-value record is serialized as.
- */
+    /** Returns the type that a single-value record is serialized as. */
     private static Class<?> jsonValueType(Class<?> record) {
         return Arrays.stream(record.getDeclaredMethods())
                 .filter(method -> method.isAnnotationPresent(JsonValue.class))
@@ -210,7 +217,10 @@ class BundledCrdsTest {
     }
 
     private static Class<?> rawType(Type type) {
-        return (Class<?>) (type instanceof ParameterizedType parameterized ? parameterized.getRawType() : type);
+        return (Class<?>)
+                (type instanceof ParameterizedType parameterized
+                        ? parameterized.getRawType()
+                        : type);
     }
 
     private void check(boolean condition, String difference) {
@@ -229,10 +239,12 @@ class BundledCrdsTest {
                                     undocumented.add(path + "." + name);
                                 }
                                 if (!name.equals("metadata")) {
-                                    collectUndocumented(field.schema(), path + "." + name, undocumented);
+                                    collectUndocumented(
+                                            field.schema(), path + "." + name, undocumented);
                                 }
                             });
-            case ArraySchema arraySchema -> collectUndocumented(arraySchema.items(), path + "[]", undocumented);
+            case ArraySchema arraySchema ->
+                    collectUndocumented(arraySchema.items(), path + "[]", undocumented);
             default -> {}
         }
     }
@@ -245,14 +257,17 @@ class BundledCrdsTest {
                             .forEach((name, field) -> {
                                 String fieldPath = path + "." + name;
                                 field.defaultValue()
-                                        .map(value -> SchemaValidator.validate(field.schema(), value))
+                                        .map(value ->
+                                                SchemaValidator.validate(field.schema(), value))
                                         .filter(report -> !report.isClean())
-                                        .ifPresent(report -> invalidDefaults.add(fieldPath + report));
+                                        .ifPresent(
+                                                report -> invalidDefaults.add(fieldPath + report));
                                 if (!name.equals("metadata")) {
                                     checkDefaults(field.schema(), fieldPath, invalidDefaults);
                                 }
                             });
-            case ArraySchema arraySchema -> checkDefaults(arraySchema.items(), path + "[]", invalidDefaults);
+            case ArraySchema arraySchema ->
+                    checkDefaults(arraySchema.items(), path + "[]", invalidDefaults);
             default -> {}
         }
     }

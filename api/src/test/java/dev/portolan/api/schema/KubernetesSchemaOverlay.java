@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The parsed {@code kubernetes-facts.txt}, an input of {@link SchemaGenerator}. It lists the root definitions to generate, and the list types, merge strategies and defaults that the Java client's model classes lack.
+ * The parsed {@code kubernetes-facts.txt}, an input of {@link SchemaGenerator}. It lists the root
+ * definitions to generate, and the list types, merge strategies and defaults that the Java client's
+ * model classes lack.
  */
 final class KubernetesSchemaOverlay {
     private static final String FILE = "kubernetes-facts.txt";
@@ -38,8 +40,10 @@ final class KubernetesSchemaOverlay {
 
     static KubernetesSchemaOverlay load() {
         try (InputStream in =
-                Objects.requireNonNull(KubernetesSchemaOverlay.class.getResourceAsStream(FILE), FILE)) {
-            return new KubernetesSchemaOverlay(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+                Objects.requireNonNull(
+                        KubernetesSchemaOverlay.class.getResourceAsStream(FILE), FILE)) {
+            return new KubernetesSchemaOverlay(
+                    new String(in.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -50,9 +54,11 @@ final class KubernetesSchemaOverlay {
     }
 
     /**
- * Adds the merge strategies and defaults to generated definitions.
- * @throws IllegalArgumentException if a directive is unknown or names a field that does not exist
- */
+     * Adds the merge strategies and defaults to generated definitions.
+     *
+     * @throws IllegalArgumentException if a directive is unknown or names a field that does not
+     *     exist
+     */
     void applyTo(ObjectNode definitions) {
         directives.forEach(directive -> apply(directive, definitions));
     }
@@ -60,7 +66,9 @@ final class KubernetesSchemaOverlay {
     private static void apply(List<String> directive, ObjectNode definitions) {
         JsonNode definition = definitions.path(directive.get(1));
         JsonNode target =
-                directive.size() == 2 ? definition : definition.path("properties").path(directive.get(2));
+                directive.size() == 2
+                        ? definition
+                        : definition.path("properties").path(directive.get(2));
         if (!(target instanceof ObjectNode schema)) {
             throw new IllegalArgumentException("no such field: " + String.join(" ", directive));
         }
@@ -88,7 +96,8 @@ final class KubernetesSchemaOverlay {
     private static void addStrategy(ObjectNode schema, String strategy) {
         String existing = schema.path("x-kubernetes-patch-strategy").asText();
         schema.put(
-                "x-kubernetes-patch-strategy", existing.isEmpty() ? strategy : existing + "," + strategy);
+                "x-kubernetes-patch-strategy",
+                existing.isEmpty() ? strategy : existing + "," + strategy);
     }
 
     private static JsonNode parseJson(String text) {

@@ -54,7 +54,8 @@ class OpenApiDocumentsTest {
         assertThat(patch.path("x-kubernetes-group-version-kind").path("kind").asText())
                 .isEqualTo("Deployment");
         List<String> parameters = new ArrayList<>();
-        patch.path("parameters").forEach(parameter -> parameters.add(parameter.path("name").asText()));
+        patch.path("parameters")
+                .forEach(parameter -> parameters.add(parameter.path("name").asText()));
         assertThat(parameters).contains("dryRun", "fieldValidation", "fieldManager", "force");
         assertThat(
                         document("apis/portolan.dev/v1alpha1")

@@ -24,8 +24,9 @@ class PrinterColumnsTest {
     private static final YAMLMapper YAML = new YAMLMapper();
 
     /**
- * Returns the columns of one priority that {@code kubectl get} prints, as {@code Header=cell | ...}.
- */
+     * Returns the columns of one priority that {@code kubectl get} prints, as {@code Header=cell |
+     * ...}.
+     */
     private static String row(KindRegistry registry, int priority, String manifest)
             throws JsonProcessingException {
         Document object = Document.parse(YAML.readTree(manifest).toString());

@@ -24,7 +24,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Validates real-world Kubernetes manifests from {@code shared/data/manifests}. Skipped if that directory is absent.
+ * Validates real-world Kubernetes manifests from {@code shared/data/manifests}. Skipped if that
+ * directory is absent.
  */
 class RealManifestsTest {
     private static final YAMLMapper YAML = new YAMLMapper();
@@ -122,14 +123,16 @@ class RealManifestsTest {
                 names.listKind());
     }
 
-    private static void compare(Schema upstream, Schema bundled, String path, List<String> missing) {
+    private static void compare(
+            Schema upstream, Schema bundled, String path, List<String> missing) {
         switch (upstream.resolved()) {
             case ObjectSchema objectSchema -> {
                 ObjectSchema bundledSchema = (ObjectSchema) bundled.resolved();
                 objectSchema
                         .fields()
                         .forEach((name, field) ->
-                                bundledSchema.field(name)
+                                bundledSchema
+                                        .field(name)
                                         .ifPresentOrElse(
                                                 bundledField ->
                                                         compare(

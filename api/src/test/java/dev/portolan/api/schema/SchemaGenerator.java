@@ -33,7 +33,9 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Generates {@code kubernetes-schemas.json.gz}, the schemas of the built-in kinds. Names, types and descriptions come from the Kubernetes Java client's model classes; merge strategies and defaults come from {@link KubernetesSchemaOverlay}.
+ * Generates {@code kubernetes-schemas.json.gz}, the schemas of the built-in kinds. Names, types and
+ * descriptions come from the Kubernetes Java client's model classes; merge strategies and defaults
+ * come from {@link KubernetesSchemaOverlay}.
  */
 final class SchemaGenerator {
     private static final String MODEL_PACKAGE = "io.kubernetes.client.openapi.models.";
@@ -57,9 +59,7 @@ final class SchemaGenerator {
 
     private SchemaGenerator() {}
 
-    /**
- * Writes the schema file to the path in the first argument.
- */
+    /** Writes the schema file to the path in the first argument. */
     public static void main(String[] args) throws IOException {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(args[0])))) {
             Json.mapper().writeValue(out, generate(KubernetesSchemaOverlay.load()));
@@ -67,9 +67,11 @@ final class SchemaGenerator {
     }
 
     /**
- * Returns every definition that is reachable from the overlay's roots.
- * @throws IllegalArgumentException if the overlay names a definition or field that does not exist
- */
+     * Returns every definition that is reachable from the overlay's roots.
+     *
+     * @throws IllegalArgumentException if the overlay names a definition or field that does not
+     *     exist
+     */
     static ObjectNode generate(KubernetesSchemaOverlay overlay) {
         SchemaGenerator generator = new SchemaGenerator();
         overlay.roots().forEach(root -> generator.pendingClasses.add(classOf(root)));
@@ -126,7 +128,8 @@ final class SchemaGenerator {
             }
         }
         ObjectNode properties = definition.putObject("properties");
-        fields.forEach((field, javaField) -> addProperty(definition, properties, field, type, javaField));
+        fields.forEach(
+                (field, javaField) -> addProperty(definition, properties, field, type, javaField));
     }
 
     private void addProperty(
@@ -187,9 +190,7 @@ final class SchemaGenerator {
         return schema.put("$ref", definitionOf(rawType));
     }
 
-    /**
- * Truncates a description to the length limit, at the end of a sentence if possible.
- */
+    /** Truncates a description to the length limit, at the end of a sentence if possible. */
     private static String truncateDescription(String text) {
         String line = text.replaceAll("\\s+", " ").strip();
         if (line.length() <= MAX_DESCRIPTION_LENGTH) {

@@ -72,7 +72,8 @@ class SchemaValidatorTest {
                         new Problem(
                                 "spec.template.spec.containers[0].resources.requests[cpu]",
                                 Cause.FieldValueInvalid,
-                                "Invalid value: \"250x\": must be a quantity, such as 250m, 1.5, 512Mi, 2G"),
+                                "Invalid value: \"250x\": must be a quantity, such as 250m, 1.5,"
+                                        + " 512Mi, 2G"),
                         new Problem(
                                 "spec.template.spec.containers[1].ports[0].containerPort",
                                 Cause.FieldValueTypeInvalid,
@@ -105,7 +106,8 @@ class SchemaValidatorTest {
                 "workloadAffinity: {preferred: [{weight: 101, labelSelector: {}}]} |"
                         + " spec.workloadAffinity.preferred[0].weight | FieldValueInvalid",
             })
-    void validatesPortolanKinds(String spec, String field, Cause cause) throws JsonProcessingException {
+    void validatesPortolanKinds(String spec, String field, Cause cause)
+            throws JsonProcessingException {
         ValidationReport report =
                 validate(
                         """

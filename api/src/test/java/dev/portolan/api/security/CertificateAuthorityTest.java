@@ -45,7 +45,10 @@ class CertificateAuthorityTest {
     void nodeCertificateAllowsServerAndClientAuthentication() throws Exception {
         CertificateAuthority authority = CertificateAuthority.inMemory("test", CLOCK);
         X509Certificate node =
-                parseCertificate(authority.issueNode(URI.create("portolan://north/node-1")).certificatePem());
+                parseCertificate(
+                        authority
+                                .issueNode(URI.create("portolan://north/node-1"))
+                                .certificatePem());
 
         node.verify(parseCertificate(authority.certificatePem()).getPublicKey());
         assertThat(node.getSubjectAlternativeNames())
@@ -75,7 +78,8 @@ class CertificateAuthorityTest {
         X509Certificate client =
                 parseCertificate(
                         authority
-                                .issueClient(new UserIdentity("alice", List.of("admins", "dev, team")))
+                                .issueClient(
+                                        new UserIdentity("alice", List.of("admins", "dev, team")))
                                 .certificatePem());
 
         AuthenticationResult result =
@@ -91,7 +95,8 @@ class CertificateAuthorityTest {
 
     @Test
     void persistsAcrossRestartWithOwnerOnlyKey() throws Exception {
-        String before = CertificateAuthority.loadOrCreate(directory, "test", CLOCK).certificatePem();
+        String before =
+                CertificateAuthority.loadOrCreate(directory, "test", CLOCK).certificatePem();
         CertificateAuthority after = CertificateAuthority.loadOrCreate(directory, "test", CLOCK);
 
         assertThat(after.certificatePem()).isEqualTo(before);

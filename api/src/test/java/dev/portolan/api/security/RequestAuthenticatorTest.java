@@ -27,7 +27,8 @@ class RequestAuthenticatorTest {
 
     @Test
     void rejectsUnknownTokenAndOtherSchemes() {
-        assertThat(authenticate("Bearer guessed")).isInstanceOf(AuthenticationResult.Rejected.class);
+        assertThat(authenticate("Bearer guessed"))
+                .isInstanceOf(AuthenticationResult.Rejected.class);
         assertThat(authenticate("Basic czpz")).isInstanceOf(AuthenticationResult.Rejected.class);
         assertThat(authenticate("")).isInstanceOf(AuthenticationResult.Rejected.class);
     }

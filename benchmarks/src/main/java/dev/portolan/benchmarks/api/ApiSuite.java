@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks.api;
 
-import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.ApiServer;
+import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
@@ -34,7 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The suite {@code portolan bench api}. It measures gets, lists and watches with the JDK's HTTP client, over loopback HTTPS and an in-memory store.
+ * The suite {@code portolan bench api}. It measures gets, lists and watches with the JDK's HTTP
+ * client, over loopback HTTPS and an in-memory store.
  */
 public final class ApiSuite implements BenchmarkSuite {
     private static final String TOKEN = "the-token-of-the-benchmark";
@@ -64,7 +65,8 @@ public final class ApiSuite implements BenchmarkSuite {
         ApiServerOptions options =
                 ApiServerOptions.of("bench", "127.0.0.1", 0, authority)
                         .withTokens(
-                                new BearerTokens(Map.of(TOKEN, UserIdentity.administrator("bench"))));
+                                new BearerTokens(
+                                        Map.of(TOKEN, UserIdentity.administrator("bench"))));
         Vertx vertx = Vertx.vertx();
         try (InMemoryStore store = populatedStore();
                 ApiServer server =
@@ -78,7 +80,8 @@ public final class ApiSuite implements BenchmarkSuite {
                 HttpClient client =
                         HttpClient.newBuilder()
                                 .sslContext(
-                                        Pem.sslContextTrusting("the authority", authority.certificatePem()))
+                                        Pem.sslContextTrusting(
+                                                "the authority", authority.certificatePem()))
                                 .connectTimeout(TIMEOUT)
                                 .build()) {
             String collectionUrl = server.url() + "/api/v1/namespaces/bench/configmaps";
@@ -100,9 +103,11 @@ public final class ApiSuite implements BenchmarkSuite {
     }
 
     /**
- * Measures GET throughput. A quick run keeps the full warm-up, because JIT compilation takes several seconds.
- */
-    private static ResultRow measureGets(HttpClient client, String collectionUrl, boolean quick) throws Exception {
+     * Measures GET throughput. A quick run keeps the full warm-up, because JIT compilation takes
+     * several seconds.
+     */
+    private static ResultRow measureGets(HttpClient client, String collectionUrl, boolean quick)
+            throws Exception {
         double measured =
                 LoadGenerator.measureThroughput(
                         CALLERS,
@@ -111,7 +116,10 @@ public final class ApiSuite implements BenchmarkSuite {
                         (worker, number) ->
                                 get(
                                         client,
-                                        request(collectionUrl + "/c" + (worker * 61L + number) % OBJECTS)
+                                        request(
+                                                        collectionUrl
+                                                                + "/c"
+                                                                + (worker * 61L + number) % OBJECTS)
                                                 .build()));
         return ResultRow.of(
                 "GET of one object, " + CALLERS + " callers, HTTP/2 over TLS",
@@ -174,7 +182,11 @@ public final class ApiSuite implements BenchmarkSuite {
                 client.send(request, HttpResponse.BodyHandlers.ofByteArray());
         if (response.statusCode() != 200) {
             throw new IOException(
-                    request.uri() + " returned " + response.statusCode() + ": " + new String(response.body(), StandardCharsets.UTF_8));
+                    request.uri()
+                            + " returned "
+                            + response.statusCode()
+                            + ": "
+                            + new String(response.body(), StandardCharsets.UTF_8));
         }
     }
 

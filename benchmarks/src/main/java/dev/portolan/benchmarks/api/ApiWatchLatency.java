@@ -24,7 +24,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A benchmark of the latency from the start of a store write to its event at each of several HTTP watchers. Objects are written at a steady rate and contain their write time.
+ * A benchmark of the latency from the start of a store write to its event at each of several HTTP
+ * watchers. Objects are written at a steady rate and contain their write time.
  */
 final class ApiWatchLatency {
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(5);
@@ -35,9 +36,10 @@ final class ApiWatchLatency {
     private ApiWatchLatency() {}
 
     /**
- * Returns the sorted latencies in nanoseconds. The first half of the writes is warm-up.
- * @param request a watch of the ConfigMaps in the namespace {@code watched}
- */
+     * Returns the sorted latencies in nanoseconds. The first half of the writes is warm-up.
+     *
+     * @param request a watch of the ConfigMaps in the namespace {@code watched}
+     */
     static List<Long> measure(
             ResourceStore store, HttpClient client, HttpRequest request, int watchers, int writes)
             throws Exception {
@@ -48,7 +50,8 @@ final class ApiWatchLatency {
                 HttpResponse<InputStream> response =
                         client.send(request, HttpResponse.BodyHandlers.ofInputStream());
                 if (response.statusCode() != 200) {
-                    throw new IOException("the watch request failed with status " + response.statusCode());
+                    throw new IOException(
+                            "the watch request failed with status " + response.statusCode());
                 }
                 readers.add(executor.submit(() -> readLatencies(response.body())));
             }

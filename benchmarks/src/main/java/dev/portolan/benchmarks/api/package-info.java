@@ -1,6 +1,4 @@
-/**
- * Benchmarks of the Kubernetes API server: gets, lists and watches.
- */
+/** Benchmarks of the Kubernetes API server: gets, lists and watches. */
 @NullMarked
 package dev.portolan.benchmarks.api;
 

@@ -1,9 +1,8 @@
 package dev.portolan.benchmarks.cli;
 
+import dev.portolan.benchmarks.BenchmarkReport;
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.MachineInspector;
-import dev.portolan.benchmarks.BenchmarkReport;
-
 import dev.portolan.benchmarks.api.ApiSuite;
 import dev.portolan.benchmarks.control.ControlSuite;
 import dev.portolan.benchmarks.control.TakeoverSuite;
@@ -32,7 +31,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 /**
- * The command {@code portolan bench AREA}. It runs one suite, prints and saves the report, and exits with 1 if a goal is missed.
+ * The command {@code portolan bench AREA}. It runs one suite, prints and saves the report, and
+ * exits with 1 if a goal is missed.
  */
 @Command(
         name = "bench",
@@ -80,9 +80,16 @@ public final class BenchCommand implements Callable<Integer> {
                         .orElseThrow(() ->
                                 new CommandLine.ParameterException(
                                         spec.commandLine(),
-                                        "unknown area \"" + area + "\"; choose one of " + SUITES.stream().map(BenchmarkSuite::name).collect(Collectors.joining(", "))));
+                                        "unknown area \""
+                                                + area
+                                                + "\"; choose one of "
+                                                + SUITES.stream()
+                                                        .map(BenchmarkSuite::name)
+                                                        .collect(Collectors.joining(", "))));
         Instant startedAt = Instant.now();
-        BenchmarkReport report = new BenchmarkReport(area, startedAt, MachineInspector.describe(), quick, suite.run(quick));
+        BenchmarkReport report =
+                new BenchmarkReport(
+                        area, startedAt, MachineInspector.describe(), quick, suite.run(quick));
         out.print(report.toText());
         if (!quick) {
             out.println("saved to " + save(report));

@@ -1,6 +1,4 @@
-/**
- * The {@code portolan bench} command, which lists all benchmark suites and runs one of them.
- */
+/** The {@code portolan bench} command, which lists all benchmark suites and runs one of them. */
 @NullMarked
 package dev.portolan.benchmarks.cli;
 

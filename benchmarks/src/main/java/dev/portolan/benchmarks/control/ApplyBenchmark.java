@@ -1,11 +1,11 @@
 package dev.portolan.benchmarks.control;
 
+import dev.portolan.control.state.CommandCodec;
+import dev.portolan.control.state.CommandRequest;
+import dev.portolan.control.state.FederationState;
+import dev.portolan.control.state.RequestId;
 import dev.portolan.control.state.StateTransition;
 import dev.portolan.control.state.StoreCommand;
-import dev.portolan.control.state.CommandCodec;
-import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.CommandRequest;
-import dev.portolan.control.state.RequestId;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -29,7 +29,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A JMH benchmark of the state machine's cost per write: decoding a command and updating one of many 256-byte objects. Use {@code -prof gc} to see allocations.
+ * A JMH benchmark of the state machine's cost per write: decoding a command and updating one of
+ * many 256-byte objects. Use {@code -prof gc} to see allocations.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -40,9 +41,7 @@ public class ApplyBenchmark {
     @Param({"2000", "100000"})
     public int objects;
 
-    /**
- * Two alternating updates per object, so that none is a no-op.
- */
+    /** Two alternating updates per object, so that none is a no-op. */
     private final List<byte[]> commands = new ArrayList<>();
 
     private FederationState state = FederationState.empty();
@@ -70,7 +69,8 @@ public class ApplyBenchmark {
         StoreCommand command =
                 CommandCodec.decode(commands.get((int) (sequence % commands.size()))).command();
         sequence++;
-        StateTransition stateTransition = state.apply(new CommandRequest(new RequestId("node-1#1", sequence), command));
+        StateTransition stateTransition =
+                state.apply(new CommandRequest(new RequestId("node-1#1", sequence), command));
         state = stateTransition.next();
         return stateTransition;
     }

@@ -1,10 +1,10 @@
 package dev.portolan.benchmarks.control;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.benchmarks.ChildProcess;
-import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.benchmarks.ChildProcess;
+import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 
@@ -23,16 +23,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A benchmark of the startup of a new control cluster: three full daemons, started through {@code ./portolan} with a class archive.
+ * A benchmark of the startup of a new control cluster: three full daemons, started through {@code
+ * ./portolan} with a class archive.
  */
 final class ClusterBootstrapBenchmark {
     private static final int NODES = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Path JAR = Path.of("daemon", "target", "portolan.jar");
 
-    /**
- * The time for the first two daemons to finish starting before the third is launched.
- */
+    /** The time for the first two daemons to finish starting before the third is launched. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
     private final Path directory;
@@ -47,20 +46,22 @@ final class ClusterBootstrapBenchmark {
     }
 
     /**
- * Bootstraps a cluster.
- * @param directory an empty directory
- * @return the seconds from launching the last daemon to the first successful write through its API
- */
+     * Bootstraps a cluster.
+     *
+     * @param directory an empty directory
+     * @return the seconds from launching the last daemon to the first successful write through its
+     *     API
+     */
     static double measure(Path directory) throws IOException, InterruptedException {
         // Create the certificate authority first, or concurrent daemons would each create their
         // own.
-        var _ = CertificateAuthority.loadOrCreate(directory.resolve("pki"), "portolan", InstantSource.system());
+        var _ =
+                CertificateAuthority.loadOrCreate(
+                        directory.resolve("pki"), "portolan", InstantSource.system());
         return new ClusterBootstrapBenchmark(directory).bootstrap();
     }
 
-    /**
- * Creates the class archive that speeds up JVM startup.
- */
+    /** Creates the class archive that speeds up JVM startup. */
     static void createClassArchive() throws IOException, InterruptedException {
         Process archiver =
                 new ProcessBuilder("deploy/class-archive", JAR.toString()).inheritIO().start();
@@ -97,7 +98,8 @@ final class ClusterBootstrapBenchmark {
         String peerList =
                 IntStream.range(0, NODES)
                         .mapToObj(i ->
-                                "{name: n%d, address: \"127.0.0.1:%d\"}".formatted(i, raftPorts.get(i)))
+                                "{name: n%d, address: \"127.0.0.1:%d\"}"
+                                        .formatted(i, raftPorts.get(i)))
                         .collect(Collectors.joining(", "));
         return launcher(node).start(raftPorts.get(node), apiPorts.get(node), peerList);
     }
@@ -125,8 +127,8 @@ final class ClusterBootstrapBenchmark {
     }
 
     /**
- * Tries to create a ConfigMap with the kubeconfig that the daemon writes once its API is up.
- */
+     * Tries to create a ConfigMap with the kubeconfig that the daemon writes once its API is up.
+     */
     private static Optional<Integer> tryWrite(Path kubeconfig) {
         if (!Files.exists(kubeconfig)) {
             return Optional.empty();

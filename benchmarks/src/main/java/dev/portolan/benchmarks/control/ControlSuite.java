@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The suite {@code portolan bench control}: comparisons with etcd and with a plain fsync, watch latency, the cost of 100,000 objects, and write stalls during snapshots.
+ * The suite {@code portolan bench control}: comparisons with etcd and with a plain fsync, watch
+ * latency, the cost of 100,000 objects, and write stalls during snapshots.
  */
 public final class ControlSuite implements BenchmarkSuite {
     @Override

@@ -1,8 +1,8 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.benchmarks.ChildProcess;
 
 import java.io.IOException;
 import java.net.URI;
@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * A local etcd cluster with default settings, as the baseline for the store benchmarks.
- */
+/** A local etcd cluster with default settings, as the baseline for the store benchmarks. */
 final class EtcdBaseline implements KeyValueCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Path EXECUTABLE = Path.of("/usr/bin/etcd");
@@ -31,9 +29,7 @@ final class EtcdBaseline implements KeyValueCluster {
         this.clientPorts = clientPorts;
     }
 
-    /**
- * Returns true if etcd is installed (Debian package {@code etcd-server}).
- */
+    /** Returns true if etcd is installed (Debian package {@code etcd-server}). */
     static boolean isInstalled() {
         return Files.isExecutable(EXECUTABLE);
     }

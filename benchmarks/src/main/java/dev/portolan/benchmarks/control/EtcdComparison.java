@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A comparison of three Portolan nodes with three etcd nodes, on the same disk and with the same clients. The stores alternate in rounds, and each throughput result is the median of the per-round ratios.
+ * A comparison of three Portolan nodes with three etcd nodes, on the same disk and with the same
+ * clients. The stores alternate in rounds, and each throughput result is the median of the
+ * per-round ratios.
  */
 final class EtcdComparison {
     private static final int NODES = 3;
@@ -27,9 +29,7 @@ final class EtcdComparison {
     private static final int PACED_CLIENTS = 64;
     private static final Duration WARM_UP = Duration.ofSeconds(1);
 
-    /**
- * A throughput scenario, with its goal as a multiple of etcd's rate.
- */
+    /** A throughput scenario, with its goal as a multiple of etcd's rate. */
     private record Scenario(String label, int clients, double goalRatio, boolean isRead) {}
 
     private static final List<Scenario> SCENARIOS =
@@ -41,9 +41,7 @@ final class EtcdComparison {
                     new Scenario("linearizable reads", 16, 2, true),
                     new Scenario("linearizable reads", MAX_CLIENTS, 3, true));
 
-    /**
- * The JIT compiler needs about a minute to reach the steady state of a long-running daemon.
- */
+    /** The JIT compiler needs about a minute to reach the steady state of a long-running daemon. */
     private final Duration jitWarmUp;
 
     private final Duration duration;
@@ -55,24 +53,28 @@ final class EtcdComparison {
         this.rounds = quick ? 3 : 9;
     }
 
-    /**
- * A running store and its clients.
- */
+    /** A running store and its clients. */
     private record StoreUnderTest(KeyValueCluster store, KeyValueClient client, H2loadClient h2load)
             implements AutoCloseable {
         static StoreUnderTest of(KeyValueCluster store, Path directory) throws IOException {
             KeyValueClient client = KeyValueClient.connect(store.awaitLeaderPort(), CONNECTIONS);
-            Path clientDirectory = Files.createDirectories(directory.resolve("client-" + store.name()));
-            return new StoreUnderTest(store, client, new H2loadClient(store, client, clientDirectory, VALUE));
+            Path clientDirectory =
+                    Files.createDirectories(directory.resolve("client-" + store.name()));
+            return new StoreUnderTest(
+                    store, client, new H2loadClient(store, client, clientDirectory, VALUE));
         }
 
-        double saturate(Scenario scenario, Duration duration) throws IOException, InterruptedException {
-            return scenario.isRead() ? h2load.measureReads(scenario.clients(), duration) : h2load.measureWrites(scenario.clients(), duration);
+        double saturate(Scenario scenario, Duration duration)
+                throws IOException, InterruptedException {
+            return scenario.isRead()
+                    ? h2load.measureReads(scenario.clients(), duration)
+                    : h2load.measureWrites(scenario.clients(), duration);
         }
 
         /**
- * Returns the highest write rate of the Java client, which {@link #writeAtRate} uses and which is slower than h2load.
- */
+         * Returns the highest write rate of the Java client, which {@link #writeAtRate} uses and
+         * which is slower than h2load.
+         */
         double maxWriteRate(Duration warmUp, Duration duration)
                 throws InterruptedException, ExecutionException {
             return LoadGenerator.measureThroughput(
@@ -82,9 +84,7 @@ final class EtcdComparison {
                     (caller, number) -> client.put(caller, "k" + caller, VALUE));
         }
 
-        /**
- * Writes at a fixed rate from 64 clients.
- */
+        /** Writes at a fixed rate from 64 clients. */
         Result writeAtRate(double rate, Duration warmUp, Duration duration)
                 throws InterruptedException, ExecutionException {
             return LoadGenerator.runAtRate(
@@ -105,18 +105,24 @@ final class EtcdComparison {
     static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
         if (!EtcdBaseline.isInstalled() || !H2loadClient.isInstalled()) {
             throw new IllegalStateException(
-                    "this benchmark needs etcd and h2load: apt-get install etcd-server nghttp2-client");
+                    "this benchmark needs etcd and h2load: apt-get install etcd-server"
+                            + " nghttp2-client");
         }
         Files.createDirectories(directory);
-        try (StoreUnderTest portolan = StoreUnderTest.of(PortolanKeyValueCluster.start(NODES, "1g", directory), directory);
-                StoreUnderTest etcd = StoreUnderTest.of(EtcdBaseline.start(NODES, directory), directory)) {
+        try (StoreUnderTest portolan =
+                        StoreUnderTest.of(
+                                PortolanKeyValueCluster.start(NODES, "1g", directory), directory);
+                StoreUnderTest etcd =
+                        StoreUnderTest.of(EtcdBaseline.start(NODES, directory), directory)) {
             return new EtcdComparison(quick).measureAll(portolan, etcd);
         }
     }
 
-    private List<ResultRow> measureAll(StoreUnderTest portolan, StoreUnderTest etcd) throws Exception {
+    private List<ResultRow> measureAll(StoreUnderTest portolan, StoreUnderTest etcd)
+            throws Exception {
         for (Scenario scenario : SCENARIOS.reversed()) {
-            portolan.saturate(scenario, jitWarmUp.dividedBy(scenario.clients() == MAX_CLIENTS ? 1 : 4));
+            portolan.saturate(
+                    scenario, jitWarmUp.dividedBy(scenario.clients() == MAX_CLIENTS ? 1 : 4));
         }
         List<ResultRow> rows = new ArrayList<>();
         for (Scenario scenario : SCENARIOS) {
@@ -150,9 +156,11 @@ final class EtcdComparison {
     }
 
     /**
- * Measures p99 at half of the maximum rate. Each round measures the maximum again, so that a machine that has slowed down is not overloaded.
- */
-    private ResultRow measureTailLatency(StoreUnderTest portolan, StoreUnderTest etcd) throws Exception {
+     * Measures p99 at half of the maximum rate. Each round measures the maximum again, so that a
+     * machine that has slowed down is not overloaded.
+     */
+    private ResultRow measureTailLatency(StoreUnderTest portolan, StoreUnderTest etcd)
+            throws Exception {
         LatencyRounds portolanResults = new LatencyRounds(portolan);
         LatencyRounds etcdResults = new LatencyRounds(etcd);
         portolan.maxWriteRate(jitWarmUp, duration);
@@ -162,7 +170,8 @@ final class EtcdComparison {
             portolanResults.runRound();
         }
         return new ResultRow(
-                "p99 of writes at half of the own maximum (%,.0f/s)".formatted(median(portolanResults.rates)),
+                "p99 of writes at half of the own maximum (%,.0f/s)"
+                        .formatted(median(portolanResults.rates)),
                 median(portolanResults.p99Millis),
                 "ms",
                 new ResultRow.Goal.AtMost(median(etcdResults.p99Millis)),
@@ -174,9 +183,7 @@ final class EtcdComparison {
                                 median(etcdResults.rates))));
     }
 
-    /**
- * The rate and p99 latency of one store in each round.
- */
+    /** The rate and p99 latency of one store in each round. */
     private final class LatencyRounds {
         private final StoreUnderTest store;
         private final List<Double> rates = new ArrayList<>();
@@ -188,7 +195,8 @@ final class EtcdComparison {
 
         void runRound() throws InterruptedException, ExecutionException {
             rates.add(store.maxWriteRate(WARM_UP, duration) / 2);
-            p99Millis.add(store.writeAtRate(rates.getLast(), WARM_UP, duration).quantileMillis(0.99));
+            p99Millis.add(
+                    store.writeAtRate(rates.getLast(), WARM_UP, duration).quantileMillis(0.99));
         }
     }
 

@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A comparison of the write latency of a single node with a plain append and fsync of the same payload.
+ * A comparison of the write latency of a single node with a plain append and fsync of the same
+ * payload.
  */
 final class FsyncComparison {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -50,7 +51,8 @@ final class FsyncComparison {
             ResourceKey key =
                     new ResourceKey(ResourceType.CONFIG_MAPS, new Namespace("bench"), "one");
             store.write(Write.create(key, value(-1)));
-            double fsyncBeforeMillis = measureFsync(directory.resolve("bare"), duration).quantileMillis(0.5);
+            double fsyncBeforeMillis =
+                    measureFsync(directory.resolve("bare"), duration).quantileMillis(0.5);
             double writeMillis =
                     LoadGenerator.saturate(
                                     1,
@@ -61,7 +63,8 @@ final class FsyncComparison {
                                                     new Write.Update(
                                                             key, value(number), Optional.empty())))
                             .quantileMillis(0.5);
-            double fsyncAfterMillis = measureFsync(directory.resolve("bare"), duration).quantileMillis(0.5);
+            double fsyncAfterMillis =
+                    measureFsync(directory.resolve("bare"), duration).quantileMillis(0.5);
             double fsyncMillis = (fsyncBeforeMillis + fsyncAfterMillis) / 2;
             return new ResultRow(
                     "one write, 1 client, 1 node, 256 bytes (median)",
@@ -69,7 +72,8 @@ final class FsyncComparison {
                     "ms",
                     new ResultRow.Goal.AtMost(GOAL_FACTOR * fsyncMillis + GOAL_ALLOWANCE_MILLIS),
                     Optional.of(
-                            String.format(Locale.ROOT, "a bare append and fsync %.3g ms", fsyncMillis)));
+                            String.format(
+                                    Locale.ROOT, "a bare append and fsync %.3g ms", fsyncMillis)));
         }
     }
 

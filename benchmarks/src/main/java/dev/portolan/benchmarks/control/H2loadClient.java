@@ -19,9 +19,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A gRPC load generator built on nghttp2's {@code h2load}. It costs a few microseconds per call, whereas a Java client costs more than the stores under test.
- * 
- * <p>h2load repeats one request and does not decode responses. Writes are therefore verified by the store's revision, and reads by the number of bytes received.
+ * A gRPC load generator built on nghttp2's {@code h2load}. It costs a few microseconds per call,
+ * whereas a Java client costs more than the stores under test.
+ *
+ * <p>h2load repeats one request and does not decode responses. Writes are therefore verified by the
+ * store's revision, and reads by the number of bytes received.
  */
 final class H2loadClient {
     private static final Path EXECUTABLE = Path.of("/usr/bin/h2load");
@@ -38,10 +40,11 @@ final class H2loadClient {
     private final ByteString value;
 
     /**
- * Creates the generator.
- * @param verifier a client of the same store, for verification
- * @param directory the directory for the request file
- */
+     * Creates the generator.
+     *
+     * @param verifier a client of the same store, for verification
+     * @param directory the directory for the request file
+     */
     H2loadClient(KeyValueCluster store, KeyValueClient verifier, Path directory, ByteString value) {
         this.store = store;
         this.verifier = verifier;
@@ -49,16 +52,12 @@ final class H2loadClient {
         this.value = value;
     }
 
-    /**
- * Returns true if h2load is installed (Debian package {@code nghttp2-client}).
- */
+    /** Returns true if h2load is installed (Debian package {@code nghttp2-client}). */
     static boolean isInstalled() {
         return Files.isExecutable(EXECUTABLE);
     }
 
-    /**
- * Returns the writes per second to one key, with one call in flight per client.
- */
+    /** Returns the writes per second to one key, with one call in flight per client. */
     double measureWrites(int clients, Duration duration) throws IOException, InterruptedException {
         PutRequest put = PutRequest.newBuilder().setKey(KEY).setValue(value).build();
         long before = verifier.put(0, KEY.toStringUtf8(), value);
@@ -72,9 +71,7 @@ final class H2loadClient {
         return summary.perSecond;
     }
 
-    /**
- * Returns the linearizable reads per second of one key, with one call in flight per client.
- */
+    /** Returns the linearizable reads per second of one key, with one call in flight per client. */
     double measureReads(int clients, Duration duration) throws IOException, InterruptedException {
         verifier.put(0, KEY.toStringUtf8(), value);
         RangeRequest get = RangeRequest.newBuilder().setKey(KEY).build();
@@ -138,9 +135,7 @@ final class H2loadClient {
                 Long.parseLong(bodies.group(1)));
     }
 
-    /**
- * Prefixes a message with gRPC's compression flag (0) and length.
- */
+    /** Prefixes a message with gRPC's compression flag (0) and length. */
     private static byte[] grpcFrame(MessageLite message) {
         byte[] bytes = message.toByteArray();
         return ByteBuffer.allocate(1 + Integer.BYTES + bytes.length)

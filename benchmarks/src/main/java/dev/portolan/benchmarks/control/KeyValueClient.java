@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * A blocking client for both etcd and Portolan's benchmark nodes. It uses plaintext gRPC and spreads callers over several connections.
+ * A blocking client for both etcd and Portolan's benchmark nodes. It uses plaintext gRPC and
+ * spreads callers over several connections.
  */
 final class KeyValueClient implements AutoCloseable {
     private static final long DEADLINE_SECONDS = 20;
@@ -32,9 +33,7 @@ final class KeyValueClient implements AutoCloseable {
         this.connections = connections;
     }
 
-    /**
- * Connects to a loopback port.
- */
+    /** Connects to a loopback port. */
     static KeyValueClient connect(int port, int connections) {
         return new KeyValueClient(
                 IntStream.range(0, connections)
@@ -46,9 +45,10 @@ final class KeyValueClient implements AutoCloseable {
     }
 
     /**
- * Writes a value and waits for the acknowledgement.
- * @return the store's revision, which each write increments
- */
+     * Writes a value and waits for the acknowledgement.
+     *
+     * @return the store's revision, which each write increments
+     */
     long put(int caller, String key, ByteString value) {
         return call(
                         caller,
@@ -62,9 +62,10 @@ final class KeyValueClient implements AutoCloseable {
     }
 
     /**
- * Performs a linearizable read.
- * @throws IllegalStateException if the key does not exist
- */
+     * Performs a linearizable read.
+     *
+     * @throws IllegalStateException if the key does not exist
+     */
     void get(int caller, String key) {
         RangeResponse response =
                 call(
@@ -77,9 +78,10 @@ final class KeyValueClient implements AutoCloseable {
     }
 
     /**
- * Returns the status of a Portolan node, or empty if the node is not reachable yet.
- * @param collectGarbage true to run a garbage collection before the heap is measured
- */
+     * Returns the status of a Portolan node, or empty if the node is not reachable yet.
+     *
+     * @param collectGarbage true to run a garbage collection before the heap is measured
+     */
     Optional<StatusResponse> status(boolean collectGarbage) {
         try {
             return Optional.of(
@@ -92,11 +94,13 @@ final class KeyValueClient implements AutoCloseable {
         }
     }
 
-    /**
- * Makes a Portolan node start a snapshot.
- */
+    /** Makes a Portolan node start a snapshot. */
     void triggerSnapshot() {
-        var _ = call(0, KeyValueMethods.STATUS, StatusRequest.newBuilder().setSnapshot(true).build());
+        var _ =
+                call(
+                        0,
+                        KeyValueMethods.STATUS,
+                        StatusRequest.newBuilder().setSnapshot(true).build());
     }
 
     @Override

@@ -14,7 +14,8 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.protobuf.ProtoUtils;
 
 /**
- * The gRPC methods of the store benchmarks: etcd's Put and Range, and a status call that only {@link KeyValueNodeMain} serves.
+ * The gRPC methods of the store benchmarks: etcd's Put and Range, and a status call that only
+ * {@link KeyValueNodeMain} serves.
  */
 final class KeyValueMethods {
     static final MethodDescriptor<PutRequest, PutResponse> PUT =

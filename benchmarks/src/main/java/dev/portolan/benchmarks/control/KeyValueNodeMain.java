@@ -49,9 +49,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * The main class of a benchmark control node that serves etcd's Put and Range, storing each value as a ConfigMap. It exits when its standard input closes.
- * 
- * <p>Arguments: the client port, the data directory, the node's name, and all nodes as {@code name=host:port}. The certificate authority is in {@code pki}, next to the data directory.
+ * The main class of a benchmark control node that serves etcd's Put and Range, storing each value
+ * as a ConfigMap. It exits when its standard input closes.
+ *
+ * <p>Arguments: the client port, the data directory, the node's name, and all nodes as {@code
+ * name=host:port}. The certificate authority is in {@code pki}, next to the data directory.
  */
 public final class KeyValueNodeMain {
     private static final Namespace NAMESPACE = new Namespace("bench");
@@ -71,7 +73,8 @@ public final class KeyValueNodeMain {
                         ControlOptions.of(CLUSTER, self, peers, dataDirectory, clock)
                                 .withCredentials(
                                         new RenewingNodeCredentials(
-                                                openCertificateAuthority(dataDirectory.resolveSibling("pki")),
+                                                openCertificateAuthority(
+                                                        dataDirectory.resolveSibling("pki")),
                                                 new PeerIdentity(CLUSTER, self),
                                                 clock)));
         EtcdApiAdapter adapter = new EtcdApiAdapter(node.store(), new AtomicLong());
@@ -95,15 +98,14 @@ public final class KeyValueNodeMain {
     }
 
     /**
- * Opens or creates the shared certificate authority. The parent process calls this before it starts any node.
- */
+     * Opens or creates the shared certificate authority. The parent process calls this before it
+     * starts any node.
+     */
     static CertificateAuthority openCertificateAuthority(Path pki) {
         return CertificateAuthority.loadOrCreate(pki, "benchmark", InstantSource.system());
     }
 
-    /**
- * Runs each call on its own virtual thread, because store calls block.
- */
+    /** Runs each call on its own virtual thread, because store calls block. */
     private static <Q, A> ServerCallHandler<Q, A> onVirtualThread(Function<Q, A> call) {
         return ServerCalls.asyncUnaryCall((request, observer) ->
                 EXECUTOR.execute(() -> {
@@ -163,7 +165,9 @@ public final class KeyValueNodeMain {
             Optional<StoredObject> found =
                     store.get(
                             key(request.getKey()),
-                            request.getSerializable() ? ReadConsistency.LOCAL : ReadConsistency.LINEARIZABLE);
+                            request.getSerializable()
+                                    ? ReadConsistency.LOCAL
+                                    : ReadConsistency.LINEARIZABLE);
             RangeResponse.Builder response =
                     RangeResponse.newBuilder().setHeader(header(store.revision().value()));
             found.ifPresent(object ->

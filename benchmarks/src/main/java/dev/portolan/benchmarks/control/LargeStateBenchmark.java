@@ -13,9 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/**
- * A benchmark of the heap use and crash recovery time of one node with 100,000 objects of 2 KB.
- */
+/** A benchmark of the heap use and crash recovery time of one node with 100,000 objects of 2 KB. */
 final class LargeStateBenchmark {
     private static final int VALUE_BYTES = 2_048;
     private static final int WRITERS = 64;
@@ -44,7 +42,11 @@ final class LargeStateBenchmark {
                             (fullHeap - emptyHeap) / megabytes,
                             "x",
                             new ResultRow.Goal.AtMost(2.5)),
-                    ResultRow.of(label + "kill -9 to ready again", restartSeconds, "s", new ResultRow.Goal.AtMost(5)));
+                    ResultRow.of(
+                            label + "kill -9 to ready again",
+                            restartSeconds,
+                            "s",
+                            new ResultRow.Goal.AtMost(5)));
         }
     }
 
@@ -73,11 +75,10 @@ final class LargeStateBenchmark {
         }
     }
 
-    /**
- * Returns a 2 KB value that differs for each object.
- */
+    /** Returns a 2 KB value that differs for each object. */
     private static ByteString value(int number) {
         String text = Integer.toHexString(Integer.hashCode(number) * 0x9E3779B9);
-        return ByteString.copyFromUtf8(text.repeat(VALUE_BYTES / text.length() + 1).substring(0, VALUE_BYTES));
+        return ByteString.copyFromUtf8(
+                text.repeat(VALUE_BYTES / text.length() + 1).substring(0, VALUE_BYTES));
     }
 }

@@ -1,8 +1,8 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.control.kv.StatusResponse;
 
 import java.io.IOException;
@@ -15,14 +15,13 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * A cluster of {@link KeyValueNodeMain} child processes, with the garbage collector that {@code ./portolan} would choose.
+ * A cluster of {@link KeyValueNodeMain} child processes, with the garbage collector that {@code
+ * ./portolan} would choose.
  */
 final class PortolanKeyValueCluster implements KeyValueCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /**
- * The launcher's default. It selects the serial collector below 2 GB, and G1 otherwise.
- */
+    /** The launcher's default. It selects the serial collector below 2 GB, and G1 otherwise. */
     private static final String DEFAULT_HEAP = "1g";
 
     private static final List<String> SMALL_HEAP_GC_OPTIONS = List.of("-XX:+UseSerialGC");
@@ -34,12 +33,11 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     private final List<Integer> clientPorts;
     private final List<String> peers;
 
-    /**
- * The running nodes, by client port.
- */
+    /** The running nodes, by client port. */
     private final Map<Integer, ChildProcess> processes = new TreeMap<>();
 
-    private PortolanKeyValueCluster(Path directory, String maxHeap, List<Integer> clientPorts, List<String> peers) {
+    private PortolanKeyValueCluster(
+            Path directory, String maxHeap, List<Integer> clientPorts, List<String> peers) {
         this.directory = directory;
         this.maxHeap = maxHeap;
         this.clientPorts = clientPorts;
@@ -47,19 +45,20 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     }
 
     /**
- * Starts all nodes.
- * @param maxHeap the {@code -Xmx} value of each process
- */
-    static PortolanKeyValueCluster start(int nodes, String maxHeap, Path directory) throws IOException {
+     * Starts all nodes.
+     *
+     * @param maxHeap the {@code -Xmx} value of each process
+     */
+    static PortolanKeyValueCluster start(int nodes, String maxHeap, Path directory)
+            throws IOException {
         PortolanKeyValueCluster started = prepare(nodes, maxHeap, directory);
         started.start();
         return started;
     }
 
-    /**
- * Chooses ports and creates the certificate authority, without starting any node.
- */
-    static PortolanKeyValueCluster prepare(int nodes, String maxHeap, Path directory) throws IOException {
+    /** Chooses ports and creates the certificate authority, without starting any node. */
+    static PortolanKeyValueCluster prepare(int nodes, String maxHeap, Path directory)
+            throws IOException {
         List<Integer> ports = BenchmarkPorts.findFree(nodes);
         PortolanKeyValueCluster prepared =
                 new PortolanKeyValueCluster(
@@ -85,13 +84,13 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
                 "a Portolan leader",
                 () -> {
                     processes.values().forEach(ChildProcess::requireAlive);
-                    return processes.keySet().stream().filter(PortolanKeyValueCluster::isLeader).findFirst();
+                    return processes.keySet().stream()
+                            .filter(PortolanKeyValueCluster::isLeader)
+                            .findFirst();
                 });
     }
 
-    /**
- * Kills all nodes and restarts them from their data directories.
- */
+    /** Kills all nodes and restarts them from their data directories. */
     void restart() {
         close();
         start();
@@ -101,9 +100,7 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
         return clientPorts;
     }
 
-    /**
- * Kills one node with SIGKILL.
- */
+    /** Kills one node with SIGKILL. */
     void kill(int clientPort) {
         ChildProcess process = processes.remove(clientPort);
         if (process != null) {
@@ -111,13 +108,13 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
         }
     }
 
-    /**
- * Starts one node from its data directory, and waits until it responds.
- */
+    /** Starts one node from its data directory, and waits until it responds. */
     void startNode(int clientPort) {
         start(clientPorts.indexOf(clientPort));
         try (KeyValueClient client = KeyValueClient.connect(clientPort, 1)) {
-            var _ = BenchmarkPoller.until(TIMEOUT, "node " + clientPort, () -> client.status(false));
+            var _ =
+                    BenchmarkPoller.until(
+                            TIMEOUT, "node " + clientPort, () -> client.status(false));
         }
     }
 
@@ -132,7 +129,11 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     }
 
     private void start(int i) {
-        List<String> options = new ArrayList<>(maxHeap.equals(DEFAULT_HEAP) ? SMALL_HEAP_GC_OPTIONS : LARGE_HEAP_GC_OPTIONS);
+        List<String> options =
+                new ArrayList<>(
+                        maxHeap.equals(DEFAULT_HEAP)
+                                ? SMALL_HEAP_GC_OPTIONS
+                                : LARGE_HEAP_GC_OPTIONS);
         options.add("-Xmx" + maxHeap);
         List<String> arguments =
                 new ArrayList<>(

@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A benchmark of the longest write stall while a node snapshots 1 GB of state. It reports the median over several snapshots, because the machine itself also pauses.
+ * A benchmark of the longest write stall while a node snapshots 1 GB of state. It reports the
+ * median over several snapshots, because the machine itself also pauses.
  */
 final class SnapshotPauseBenchmark {
     private static final ByteString VALUE = ByteString.copyFromUtf8("x".repeat(256));
@@ -53,11 +54,14 @@ final class SnapshotPauseBenchmark {
                     new ResultRow.Goal.AtMost(50),
                     Optional.of(
                             String.format(
-                                    Locale.ROOT, "%.3g ms without", baselineMillis.get(ROUNDS / 2))));
+                                    Locale.ROOT,
+                                    "%.3g ms without",
+                                    baselineMillis.get(ROUNDS / 2))));
         }
     }
 
-    private static double maxWriteMillis(KeyValueClient client, Duration duration) throws Exception {
+    private static double maxWriteMillis(KeyValueClient client, Duration duration)
+            throws Exception {
         return LoadGenerator.runAtRate(
                         WRITES_PER_SECOND,
                         2,

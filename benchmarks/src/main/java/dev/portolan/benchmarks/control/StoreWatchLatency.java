@@ -1,8 +1,8 @@
 package dev.portolan.benchmarks.control;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.control.ControlNode;
 import dev.portolan.control.LocalControlCluster;
@@ -29,16 +29,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A benchmark of the delay from a write's acknowledgement to its watch event, on the leader and on a follower. An event that precedes the acknowledgement counts as zero.
+ * A benchmark of the delay from a write's acknowledgement to its watch event, on the leader and on
+ * a follower. An event that precedes the acknowledgement counts as zero.
  */
 final class StoreWatchLatency {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int WRITES_PER_SECOND = 200;
     private static final int WRITERS = 4;
 
-    /**
- * A listener that records the {@link System#nanoTime} at which each revision arrives.
- */
+    /** A listener that records the {@link System#nanoTime} at which each revision arrives. */
     private static final class ArrivalRecorder implements WatchListener {
         private final Map<Long, Long> nanosByRevision = new ConcurrentHashMap<>();
 
@@ -115,8 +114,12 @@ final class StoreWatchLatency {
                         TIMEOUT,
                         "the last events",
                         () ->
-                                leaderArrivals.nanosByRevision.keySet().containsAll(acknowledged.keySet())
-                                                && followerArrivals.nanosByRevision
+                                leaderArrivals
+                                                        .nanosByRevision
+                                                        .keySet()
+                                                        .containsAll(acknowledged.keySet())
+                                                && followerArrivals
+                                                        .nanosByRevision
                                                         .keySet()
                                                         .containsAll(acknowledged.keySet())
                                         ? Optional.of(true)
@@ -130,16 +133,26 @@ final class StoreWatchLatency {
 
     private static ResultRow row(String location, LoadGenerator.Result lags, double goalMillis) {
         return ResultRow.of(
-                "acknowledged write to watch event at " + location + ", p99, " + WRITES_PER_SECOND + " writes/s",
+                "acknowledged write to watch event at "
+                        + location
+                        + ", p99, "
+                        + WRITES_PER_SECOND
+                        + " writes/s",
                 lags.quantileMillis(0.99),
                 "ms",
                 new ResultRow.Goal.AtMost(goalMillis));
     }
 
-    private static LoadGenerator.Result lags(Map<Long, Long> acknowledged, ArrivalRecorder arrivalRecorder) {
+    private static LoadGenerator.Result lags(
+            Map<Long, Long> acknowledged, ArrivalRecorder arrivalRecorder) {
         List<Long> nanos = new ArrayList<>();
         acknowledged.forEach((revision, acknowledgedAt) ->
-                nanos.add(Math.max(0, arrivalRecorder.nanosByRevision.getOrDefault(revision, acknowledgedAt) - acknowledgedAt)));
+                nanos.add(
+                        Math.max(
+                                0,
+                                arrivalRecorder.nanosByRevision.getOrDefault(
+                                                revision, acknowledgedAt)
+                                        - acknowledgedAt)));
         return new LoadGenerator.Result(WRITES_PER_SECOND, nanos.stream().sorted().toList());
     }
 

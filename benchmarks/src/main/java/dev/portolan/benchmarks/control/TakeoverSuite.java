@@ -15,7 +15,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The suite {@code portolan bench takeover}: the time until a three-node cluster with default settings accepts writes, after bootstrap and after its leader is killed.
+ * The suite {@code portolan bench takeover}: the time until a three-node cluster with default
+ * settings accepts writes, after bootstrap and after its leader is killed.
  */
 public final class TakeoverSuite implements BenchmarkSuite {
     private static final ByteString VALUE = ByteString.copyFromUtf8("x".repeat(256));
@@ -41,7 +42,8 @@ public final class TakeoverSuite implements BenchmarkSuite {
         List<Double> startupSeconds = new ArrayList<>();
         for (int i = 0; i < starts; i++) {
             startupSeconds.add(
-                    ClusterBootstrapBenchmark.measure(Files.createDirectory(directory.resolve("daemons-" + i))));
+                    ClusterBootstrapBenchmark.measure(
+                            Files.createDirectory(directory.resolve("daemons-" + i))));
         }
         Collections.sort(startupSeconds);
         try (PortolanKeyValueCluster nodes = PortolanKeyValueCluster.start(3, "1g", directory)) {

@@ -1,5 +1,6 @@
 /**
- * Benchmarks of the replicated store: throughput against etcd, latency, memory, snapshots and leader failover.
+ * Benchmarks of the replicated store: throughput against etcd, latency, memory, snapshots and
+ * leader failover.
  */
 @NullMarked
 package dev.portolan.benchmarks.control;

@@ -5,13 +5,13 @@ import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.catalog.CatalogInformer;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.ServerBlock;
-import dev.portolan.dns.plugin.QueryMetadata;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.ServerContext;
-import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.portolan.PortolanSetup;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -40,7 +40,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A JMH benchmark of one DNS query: decoding, service catalog lookup and encoding. It cycles through all services on one thread, without sockets.
+ * A JMH benchmark of one DNS query: decoding, service catalog lookup and encoding. It cycles
+ * through all services on one thread, without sockets.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -92,9 +93,7 @@ public class AnswerBenchmark {
         store.close();
     }
 
-    /**
- * Answers one query. Returning the response length prevents dead-code elimination.
- */
+    /** Answers one query. Returning the response length prevents dead-code elimination. */
     @Benchmark
     public int answer() {
         next = next + 1 == queries.length ? 0 : next + 1;
@@ -106,7 +105,13 @@ public class AnswerBenchmark {
         Query query = decoded.query();
         Reply reply =
                 plugin.serve(
-                        new Request(query, connectionInfo, ZONE, new QueryMetadata(), 0, Request.InternalResolver.REFUSE_ALL),
+                        new Request(
+                                query,
+                                connectionInfo,
+                                ZONE,
+                                new QueryMetadata(),
+                                0,
+                                Request.InternalResolver.REFUSE_ALL),
                         request -> Reply.failure(ResponseCode.REFUSED, "", "no plugin answered"));
         if (reply.answers().isEmpty()) {
             throw new IllegalStateException("no answer to " + query);

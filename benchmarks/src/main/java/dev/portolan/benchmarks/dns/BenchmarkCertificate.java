@@ -9,15 +9,16 @@ import java.util.List;
 
 import javax.net.ssl.SSLContext;
 
-/**
- * The PEM files of the self-signed P-256 certificate that all DNS servers under test share.
- */
+/** The PEM files of the self-signed P-256 certificate that all DNS servers under test share. */
 record BenchmarkCertificate(Path certificate, Path key) {
     /**
- * Returns the certificate in a directory, and generates it with {@code openssl} if it is missing.
- */
+     * Returns the certificate in a directory, and generates it with {@code openssl} if it is
+     * missing.
+     */
     static BenchmarkCertificate loadOrCreate(Path directory) throws IOException {
-        var files = new BenchmarkCertificate(directory.resolve("cert.pem"), directory.resolve("key.pem"));
+        var files =
+                new BenchmarkCertificate(
+                        directory.resolve("cert.pem"), directory.resolve("key.pem"));
         if (!Files.exists(files.certificate())) {
             Process openssl =
                     new ProcessBuilder(
@@ -46,9 +47,7 @@ record BenchmarkCertificate(Path certificate, Path key) {
         return files;
     }
 
-    /**
- * Returns a TLS context that trusts only this certificate.
- */
+    /** Returns a TLS context that trusts only this certificate. */
     SSLContext clientContext() throws IOException {
         return Pem.sslContextTrusting(certificate.toString(), Files.readString(certificate));
     }

@@ -20,19 +20,19 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * The main class of Portolan's DNS server under test, which serves {@link SyntheticServices} and {@link SyntheticKubernetesServices}. DNS cookies and response rate limiting are on, with a limit that is never reached. It exits when its standard input closes.
- * 
+ * The main class of Portolan's DNS server under test, which serves {@link SyntheticServices} and
+ * {@link SyntheticKubernetesServices}. DNS cookies and response rate limiting are on, with a limit
+ * that is never reached. It exits when its standard input closes.
+ *
  * <p>Arguments: a Corefile, and optionally {@link #CHURN_ARGUMENT} to enable {@link EndpointChurn}.
  */
 public final class BenchmarkDnsMain {
-    /**
- * Endpoints change while a file exists at the Corefile's path plus this suffix.
- */
+    /** Endpoints change while a file exists at the Corefile's path plus this suffix. */
     static final String CHURN_FILE_SUFFIX = ".changes";
 
     /**
- * Churn is opt-in, because polling for its file would disturb other servers on the same core.
- */
+     * Churn is opt-in, because polling for its file would disturb other servers on the same core.
+     */
     static final String CHURN_ARGUMENT = "changing";
 
     private static final int UNREACHABLE_RATE_LIMIT = 100_000_000;

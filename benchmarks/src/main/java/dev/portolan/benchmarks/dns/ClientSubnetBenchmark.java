@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A benchmark of responses whose addresses are chosen and ordered by EDNS Client Subnet (RFC 7871). The baseline is NSD serving static responses.
+ * A benchmark of responses whose addresses are chosen and ordered by EDNS Client Subnet (RFC 7871).
+ * The baseline is NSD serving static responses.
  */
 final class ClientSubnetBenchmark {
     private static final double GOAL_RATIO = 0.8;
@@ -41,9 +42,7 @@ final class ClientSubnetBenchmark {
                                 GOAL_RATIO));
     }
 
-    /**
- * Builds one query per message ID. A quarter of them come from a member cluster's network.
- */
+    /** Builds one query per message ID. A quarter of them come from a member cluster's network. */
     private static byte[][] queries() {
         SplittableRandom random = new SplittableRandom(2);
         byte[][] queries = new byte[0x10000][];

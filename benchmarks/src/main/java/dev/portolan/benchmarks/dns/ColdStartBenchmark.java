@@ -1,13 +1,13 @@
 package dev.portolan.benchmarks.dns;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.control.InMemoryStore;
 import dev.portolan.discovery.catalog.CatalogBuilder;
-import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.catalog.CatalogCacheFile;
+import dev.portolan.dns.catalog.CatalogListWatcher;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -25,7 +25,9 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A benchmark of a standalone resolver's startup: the time to its first response, and its throughput two seconds later. The resolver loads its saved catalog and cannot reach a control node.
+ * A benchmark of a standalone resolver's startup: the time to its first response, and its
+ * throughput two seconds later. The resolver loads its saved catalog and cannot reach a control
+ * node.
  */
 final class ColdStartBenchmark {
     private static final double GOAL_SECONDS = 0.9;
@@ -95,9 +97,7 @@ final class ColdStartBenchmark {
                 "--state=" + directory.resolve("cold.state"));
     }
 
-    /**
- * Creates the class archive in advance, as a resolver's first start would.
- */
+    /** Creates the class archive in advance, as a resolver's first start would. */
     private static void createClassArchive() throws IOException {
         Process archiver =
                 new ProcessBuilder("deploy/class-archive", "--resolver", JAR.toString())
@@ -108,9 +108,7 @@ final class ColdStartBenchmark {
         }
     }
 
-    /**
- * Writes a kubeconfig for an unreachable control cluster.
- */
+    /** Writes a kubeconfig for an unreachable control cluster. */
     private static void writeKubeconfig(Path file) throws IOException {
         String authority =
                 CertificateAuthority.inMemory("benchmark", InstantSource.system()).certificatePem();
@@ -140,8 +138,9 @@ final class ColdStartBenchmark {
     }
 
     /**
- * Polls from a single socket. A new socket per query could be assigned the server's port and receive its own query.
- */
+     * Polls from a single socket. A new socket per query could be assigned the server's port and
+     * receive its own query.
+     */
     private static void awaitFirstResponse(ChildProcess process, int port)
             throws IOException, InterruptedException {
         byte[] query = SyntheticServices.query(1, 0);

@@ -8,6 +8,7 @@ import java.util.List;
 
 /**
  * The running servers of the DNS comparisons: three baselines and four Portolan configurations.
+ *
  * @param file Portolan serving the same zone file as the baselines
  * @param chain Portolan serving the service catalog through a typical plugin chain
  * @param kubernetes the same chain with the {@code kubernetes} plugin
@@ -33,9 +34,7 @@ record ComparedDnsServers(
             }
             """;
 
-    /**
- * The second and third server blocks reuse the DoH and DoT ports for plain DNS.
- */
+    /** The second and third server blocks reuse the DoH and DoT ports for plain DNS. */
     private static final String CATALOG_COREFILE =
             """
             clusterset.local:%1$d {
@@ -67,7 +66,8 @@ record ComparedDnsServers(
 
     static ComparedDnsServers start(Path directory) throws IOException {
         Files.writeString(directory.resolve("zone"), zoneFile());
-        List<DnsServerProcess> started = new ArrayList<>(DnsServerProcess.startBaselines(directory));
+        List<DnsServerProcess> started =
+                new ArrayList<>(DnsServerProcess.startBaselines(directory));
         try {
             started.add(DnsServerProcess.startPortolan("file", ZONE_FILE_COREFILE, directory));
             started.add(DnsServerProcess.startPortolan("chain", CATALOG_COREFILE, directory));
@@ -91,9 +91,7 @@ record ComparedDnsServers(
         List.of(nsd, knot, bind, file, chain).forEach(DnsServerProcess::close);
     }
 
-    /**
- * Generates a zone with one to five addresses per service.
- */
+    /** Generates a zone with one to five addresses per service. */
     private static String zoneFile() {
         StringBuilder zone =
                 new StringBuilder(
@@ -108,7 +106,11 @@ record ComparedDnsServers(
             for (int address = 0; address <= i % MAX_ADDRESSES; address++) {
                 zone.append(
                         "%s.bench.svc A 10.%d.%d.%d\n"
-                                .formatted(SyntheticServices.serviceName(i), address, i / 250, 1 + i % 250));
+                                .formatted(
+                                        SyntheticServices.serviceName(i),
+                                        address,
+                                        i / 250,
+                                        1 + i % 250));
             }
         }
         return zone.toString();

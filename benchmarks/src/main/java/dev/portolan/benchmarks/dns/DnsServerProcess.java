@@ -1,8 +1,8 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.benchmarks.ChildProcess;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -18,46 +18,54 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A DNS server under test, running as a child process pinned to one core. All servers serve the same names.
+ * A DNS server under test, running as a child process pinned to one core. All servers serve the
+ * same names.
  */
-record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) implements AutoCloseable {
+record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
+        implements AutoCloseable {
     private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(3);
     private static final int PROBE_TIMEOUT_MILLIS = 200;
 
-    /**
- * The core for the servers. The load generator runs on core 0.
- */
+    /** The core for the servers. The load generator runs on core 0. */
     private static final int SERVER_CORE = 1;
 
-    /**
- * Computed before this process is pinned, which changes the number of available CPUs.
- */
+    /** Computed before this process is pinned, which changes the number of available CPUs. */
     private static final String ALL_CORES = "0-" + (Runtime.getRuntime().availableProcessors() - 1);
 
     /**
- * The loopback ports of one server.
- * @param plain the UDP and TCP port
- * @param tls the DoT port, if the server uses it
- * @param https the DoH port, if the server uses it
- */
+     * The loopback ports of one server.
+     *
+     * @param plain the UDP and TCP port
+     * @param tls the DoT port, if the server uses it
+     * @param https the DoH port, if the server uses it
+     */
     record ListenPorts(int plain, int tls, int https) {
         static ListenPorts findFree() throws IOException {
             List<Integer> free = BenchmarkPorts.findFree(3);
             return new ListenPorts(free.get(0), free.get(1), free.get(2));
         }
 
-        private String renderConfig(String settings, Path serverDirectory, Path directory) throws IOException {
+        private String renderConfig(String settings, Path serverDirectory, Path directory)
+                throws IOException {
             BenchmarkCertificate certificate = BenchmarkCertificate.loadOrCreate(directory);
             return settings.formatted(
-                    plain, serverDirectory, tls, https, certificate.certificate(), certificate.key());
+                    plain,
+                    serverDirectory,
+                    tls,
+                    https,
+                    certificate.certificate(),
+                    certificate.key());
         }
     }
 
     /**
- * A third-party DNS server from a Debian package.
- * @param settings a configuration template: {@code %1$d} is the plain port, {@code %2$s} the directory, {@code %3$d} and {@code %4$d} the DoT and DoH ports, {@code %5$s} and {@code %6$s} the certificate and key
- * @param arguments the command-line arguments, with {@code %s} for the configuration file
- */
+     * A third-party DNS server from a Debian package.
+     *
+     * @param settings a configuration template: {@code %1$d} is the plain port, {@code %2$s} the
+     *     directory, {@code %3$d} and {@code %4$d} the DoT and DoH ports, {@code %5$s} and {@code
+     *     %6$s} the certificate and key
+     * @param arguments the command-line arguments, with {@code %s} for the configuration file
+     */
     private record Baseline(
             String name,
             String program,
@@ -133,15 +141,14 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) im
                             """,
                             List.of("-g", "-n", "1", "-c", "%s")));
 
-    /**
- * The Debian package of each client program.
- */
+    /** The Debian package of each client program. */
     private static final Map<String, String> CLIENT_PACKAGES =
             Map.of("/usr/bin/openssl", "openssl", "/usr/bin/h2load", "nghttp2-client");
 
     /**
- * Starts NSD, Knot and BIND, in that order. The directory must contain the zone file {@code zone}.
- */
+     * Starts NSD, Knot and BIND, in that order. The directory must contain the zone file {@code
+     * zone}.
+     */
     static List<DnsServerProcess> startBaselines(Path directory) throws IOException {
         Map<String, String> packages = new TreeMap<>(CLIENT_PACKAGES);
         BASELINES.forEach(baseline -> packages.put(baseline.program(), baseline.aptPackage()));
@@ -152,7 +159,8 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) im
                         .toList();
         if (!missing.isEmpty()) {
             throw new IllegalStateException(
-                    "the DNS benchmarks need other DNS servers and clients: apt-get install " + String.join(" ", missing));
+                    "the DNS benchmarks need other DNS servers and clients: apt-get install "
+                            + String.join(" ", missing));
         }
         List<DnsServerProcess> started = new ArrayList<>();
         try {
@@ -163,7 +171,8 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) im
                 Path settings =
                         Files.writeString(
                                 serverDirectory.resolve("settings"),
-                                ports.renderConfig(baseline.settings(), serverDirectory, directory));
+                                ports.renderConfig(
+                                        baseline.settings(), serverDirectory, directory));
                 List<String> command = new ArrayList<>(List.of(baseline.program()));
                 baseline.arguments().forEach(argument -> command.add(argument.formatted(settings)));
                 started.add(start(baseline.name(), ports, command, serverDirectory));
@@ -176,29 +185,32 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) im
     }
 
     /**
- * Starts Portolan's DNS server.
- * @param corefile a template with the same placeholders as a {@link Baseline} configuration
- * @param extraArguments additional arguments for {@link BenchmarkDnsMain}
- */
-    static DnsServerProcess startPortolan(String name, String corefile, Path directory, String... extraArguments)
+     * Starts Portolan's DNS server.
+     *
+     * @param corefile a template with the same placeholders as a {@link Baseline} configuration
+     * @param extraArguments additional arguments for {@link BenchmarkDnsMain}
+     */
+    static DnsServerProcess startPortolan(
+            String name, String corefile, Path directory, String... extraArguments)
             throws IOException {
         ListenPorts ports = ListenPorts.findFree();
         Path file =
                 Files.writeString(
-                        directory.resolve(name + ".Corefile"), ports.renderConfig(corefile, directory, directory));
+                        directory.resolve(name + ".Corefile"),
+                        ports.renderConfig(corefile, directory, directory));
         List<String> arguments = new ArrayList<>(List.of(file.toString()));
         arguments.addAll(List.of(extraArguments));
         return start(
                 name,
                 ports,
-                ChildProcess.javaCommand(ChildProcess.RESOLVER_JVM_OPTIONS, BenchmarkDnsMain.class, arguments),
+                ChildProcess.javaCommand(
+                        ChildProcess.RESOLVER_JVM_OPTIONS, BenchmarkDnsMain.class, arguments),
                 directory);
     }
 
-    /**
- * Starts a server, waits for its first response, and pins it.
- */
-    static DnsServerProcess start(String name, ListenPorts ports, List<String> command, Path directory)
+    /** Starts a server, waits for its first response, and pins it. */
+    static DnsServerProcess start(
+            String name, ListenPorts ports, List<String> command, Path directory)
             throws IOException {
         ChildProcess process = ChildProcess.start(name, command, directory);
         try {
@@ -219,8 +231,8 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) im
     }
 
     /**
- * Pins all threads of a process and its descendants to one core, overriding their own affinity.
- */
+     * Pins all threads of a process and its descendants to one core, overriding their own affinity.
+     */
     private static void pin(long pid, int core) throws IOException {
         setAffinity(pid, Integer.toString(core));
         for (ProcessHandle child :
@@ -229,16 +241,12 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) im
         }
     }
 
-    /**
- * Moves this process off the servers' core. Children started later inherit the affinity.
- */
+    /** Moves this process off the servers' core. Children started later inherit the affinity. */
     static void pinLoadGenerator() throws IOException {
         setAffinity(ProcessHandle.current().pid(), Integer.toString(1 - SERVER_CORE));
     }
 
-    /**
- * Reverts {@link #pinLoadGenerator}.
- */
+    /** Reverts {@link #pinLoadGenerator}. */
     static void unpinLoadGenerator() throws IOException {
         setAffinity(ProcessHandle.current().pid(), ALL_CORES);
     }
@@ -250,9 +258,10 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) im
     }
 
     /**
- * Turns real-time scheduling on or off for this server.
- * @return false if {@code chrt} fails, usually for lack of privileges
- */
+     * Turns real-time scheduling on or off for this server.
+     *
+     * @return false if {@code chrt} fails, usually for lack of privileges
+     */
     boolean setRealTimePriority(boolean enabled) throws IOException {
         List<Long> pids = new ArrayList<>(List.of(process.pid()));
         ProcessHandle.of(process.pid()).stream()
@@ -281,9 +290,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) im
         return process.onExit().join().exitValue() == 0;
     }
 
-    /**
- * Queries the first service, and returns the port if the response has an answer record.
- */
+    /** Queries the first service, and returns the port if the response has an answer record. */
     private static Optional<Integer> probe(int port) {
         byte[] query = SyntheticServices.query(1, 0);
         DatagramPacket response = new DatagramPacket(new byte[1232], 1232);
@@ -298,9 +305,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process) im
         }
     }
 
-    /**
- * Returns a view of the same process with another name and port.
- */
+    /** Returns a view of the same process with another name and port. */
     DnsServerProcess alias(String aliasName, int port) {
         return new DnsServerProcess(aliasName, new ListenPorts(port, 0, 0), process);
     }

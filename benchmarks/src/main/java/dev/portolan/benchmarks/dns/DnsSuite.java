@@ -30,7 +30,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * The suite {@code portolan bench dns}: the cost of one query, comparisons with other DNS servers, endpoint churn, a large catalog, and cold start.
+ * The suite {@code portolan bench dns}: the cost of one query, comparisons with other DNS servers,
+ * endpoint churn, a large catalog, and cold start.
  */
 public final class DnsSuite implements BenchmarkSuite {
     private static final double GOAL_QUERY_NANOS = 2_000;
@@ -45,7 +46,8 @@ public final class DnsSuite implements BenchmarkSuite {
 
     @Override
     public List<ResultRow> run(boolean quick) throws Exception {
-        List<ResultRow> rows = new ArrayList<>(List.of(measureSingleQuery(quick), measureLoopback(quick)));
+        List<ResultRow> rows =
+                new ArrayList<>(List.of(measureSingleQuery(quick), measureLoopback(quick)));
         try (ScratchDirectory directory = ScratchDirectory.create("portolan-dns-")) {
             rows.addAll(compareWithOtherServers(directory.path(), quick));
             rows.addAll(EndpointChurnBenchmark.measure(directory.path(), quick));
@@ -55,7 +57,8 @@ public final class DnsSuite implements BenchmarkSuite {
         return rows;
     }
 
-    private static List<ResultRow> compareWithOtherServers(Path directory, boolean quick) throws IOException {
+    private static List<ResultRow> compareWithOtherServers(Path directory, boolean quick)
+            throws IOException {
         List<ResultRow> rows = new ArrayList<>();
         Optional<DnsServerProcess> echo = UdpEchoComparison.start(directory);
         try (ComparedDnsServers servers = ComparedDnsServers.start(directory)) {
@@ -63,7 +66,8 @@ public final class DnsSuite implements BenchmarkSuite {
             rows.addAll(UdpThroughputComparison.measure(servers, quick));
             if (echo.isPresent()) {
                 rows.add(UdpEchoComparison.measure(servers.file(), echo.get(), quick));
-                rows.addAll(UdpLatencyComparison.compareWithEcho(servers.file(), echo.get(), quick));
+                rows.addAll(
+                        UdpLatencyComparison.compareWithEcho(servers.file(), echo.get(), quick));
             }
             rows.addAll(UdpLatencyComparison.compareWithNsd(servers, quick));
             rows.addAll(ClientSubnetBenchmark.measure(servers, quick));
@@ -114,7 +118,8 @@ public final class DnsSuite implements BenchmarkSuite {
                                     CLIENTS,
                                     Duration.ofSeconds(quick ? 2 : 10),
                                     Duration.ofSeconds(quick ? 2 : 20),
-                                    (worker, number) -> sendQuery(sockets[worker], worker + number));
+                                    (worker, number) ->
+                                            sendQuery(sockets[worker], worker + number));
                     return ResultRow.of(
                             "UDP on loopback, %d names, %d clients that wait for each answer"
                                     .formatted(SyntheticServices.SERVICES, CLIENTS),
@@ -142,7 +147,8 @@ public final class DnsSuite implements BenchmarkSuite {
 
     private static void sendQuery(DatagramSocket socket, long number) throws IOException {
         byte[] query =
-                SyntheticServices.query((int) (number & 0xffff), (int) (number % SyntheticServices.SERVICES));
+                SyntheticServices.query(
+                        (int) (number & 0xffff), (int) (number % SyntheticServices.SERVICES));
         byte[] buffer = new byte[1232];
         DatagramPacket response = new DatagramPacket(buffer, buffer.length);
         socket.send(new DatagramPacket(query, query.length));

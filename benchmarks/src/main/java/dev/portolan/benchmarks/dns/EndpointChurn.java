@@ -15,7 +15,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A generator of 1,000 endpoint writes per second to the store behind a DNS server. Every twentieth write updates {@link #PROBE_SERVICE} with an address that encodes the current time, so that a client can measure the propagation delay.
+ * A generator of 1,000 endpoint writes per second to the store behind a DNS server. Every twentieth
+ * write updates {@link #PROBE_SERVICE} with an address that encodes the current time, so that a
+ * client can measure the propagation delay.
  */
 final class EndpointChurn {
     static final int PER_SECOND = 1_000;
@@ -29,9 +31,7 @@ final class EndpointChurn {
 
     private EndpointChurn() {}
 
-    /**
- * Starts a daemon thread that writes to the store whenever the file exists.
- */
+    /** Starts a daemon thread that writes to the store whenever the file exists. */
     static void runWhileFileExists(Path file, InMemoryStore store) {
         Thread.ofPlatform()
                 .name("changes")
@@ -47,14 +47,14 @@ final class EndpointChurn {
                 });
     }
 
-    /**
- * Performs one second of evenly spaced writes.
- */
+    /** Performs one second of evenly spaced writes. */
     private static void runForOneSecond(InMemoryStore store) {
         long start = System.nanoTime();
         for (long number = 0; number < PER_SECOND; number++) {
             long due = start + number * SECOND.toNanos() / PER_SECOND;
-            for (long remainingNanos = due - System.nanoTime(); remainingNanos > 0; remainingNanos = due - System.nanoTime()) {
+            for (long remainingNanos = due - System.nanoTime();
+                    remainingNanos > 0;
+                    remainingNanos = due - System.nanoTime()) {
                 LockSupport.parkNanos(remainingNanos);
             }
             change(store, number);
@@ -64,7 +64,10 @@ final class EndpointChurn {
     private static void change(InMemoryStore store, long number) {
         boolean isProbe = number % PROBE_EVERY == 0;
         String service =
-                isProbe ? PROBE_SERVICE : SyntheticServices.serviceName((int) (1 + number % (SyntheticServices.SERVICES - 1)));
+                isProbe
+                        ? PROBE_SERVICE
+                        : SyntheticServices.serviceName(
+                                (int) (1 + number % (SyntheticServices.SERVICES - 1)));
         ResourceKey key =
                 new ResourceKey(
                         ResourceType.MEMBER_SERVICES, new Namespace("bench"), service + ".m0");
@@ -91,8 +94,8 @@ final class EndpointChurn {
     }
 
     /**
- * Returns a 24-bit timestamp in ticks of 0.1 ms, comparable between processes on this machine.
- */
+     * Returns a 24-bit timestamp in ticks of 0.1 ms, comparable between processes on this machine.
+     */
     private static int nowTicks() {
         return (int) (System.nanoTime() / TICK_NANOS) & TICK_MASK;
     }
@@ -102,8 +105,8 @@ final class EndpointChurn {
     }
 
     /**
- * Returns the age of the timestamp in an IPv4 address, or empty if the address encodes none.
- */
+     * Returns the age of the timestamp in an IPv4 address, or empty if the address encodes none.
+     */
     static OptionalLong ageNanos(byte[] address) {
         if (address[0] != 10) {
             return OptionalLong.empty();

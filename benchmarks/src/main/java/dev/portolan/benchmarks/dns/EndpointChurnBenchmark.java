@@ -22,7 +22,8 @@ import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A benchmark of a saturated single-core DNS server with and without {@link EndpointChurn}. It measures the loss of throughput, and the delay until a change appears in responses.
+ * A benchmark of a saturated single-core DNS server with and without {@link EndpointChurn}. It
+ * measures the loss of throughput, and the delay until a change appears in responses.
  */
 final class EndpointChurnBenchmark {
     private static final String COREFILE =
@@ -51,7 +52,8 @@ final class EndpointChurnBenchmark {
                                 "changing", COREFILE, directory, BenchmarkDnsMain.CHURN_ARGUMENT);
                 ExecutorService probeExecutor = Executors.newSingleThreadExecutor()) {
             DnsServerProcess.pinLoadGenerator();
-            Path churnFile = directory.resolve("changing.Corefile" + BenchmarkDnsMain.CHURN_FILE_SUFFIX);
+            Path churnFile =
+                    directory.resolve("changing.Corefile" + BenchmarkDnsMain.CHURN_FILE_SUFFIX);
             Duration warmUp = Duration.ofSeconds(quick ? 10 : 20);
             var _ = generator.run(server.ports().plain(), warmUp);
             Files.createFile(churnFile);
@@ -80,19 +82,26 @@ final class EndpointChurnBenchmark {
                         Optional.empty()),
                 new ResultRow(
                         "answers that are left of those without changes, " + changes,
-                        median(withChurn, RoundResult::perSecond) / median(withoutChurn, RoundResult::perSecond),
+                        median(withChurn, RoundResult::perSecond)
+                                / median(withoutChurn, RoundResult::perSecond),
                         "x",
                         new ResultRow.Goal.AtLeast(GOAL_THROUGHPUT_RATIO),
-                        Optional.of("without" + describe(withoutChurn) + "; with" + describe(withChurn))));
+                        Optional.of(
+                                "without"
+                                        + describe(withoutChurn)
+                                        + "; with"
+                                        + describe(withChurn))));
     }
 
     /**
- * The result of one round.
- * @param cpuMicros the CPU time per response, including the time spent on changes
- */
+     * The result of one round.
+     *
+     * @param cpuMicros the CPU time per response, including the time spent on changes
+     */
     private record RoundResult(double perSecond, double cpuMicros) {}
 
-    private static RoundResult runRound(UdpLoadGenerator generator, DnsServerProcess server, Duration duration)
+    private static RoundResult runRound(
+            UdpLoadGenerator generator, DnsServerProcess server, Duration duration)
             throws IOException {
         Duration before = server.process().cpuTime();
         long responses = generator.run(server.ports().plain(), duration);
@@ -117,13 +126,12 @@ final class EndpointChurnBenchmark {
                 .orElseThrow();
     }
 
-    /**
- * Polls the probe service, and returns the age of each change when it first appears.
- */
+    /** Polls the probe service, and returns the age of each change when it first appears. */
     private static List<Long> probeLagNanos(int port, Duration duration)
             throws IOException, InterruptedException {
         List<Long> lags = new ArrayList<>();
-        byte[] query = SyntheticServices.query(1, EndpointChurn.PROBE_SERVICE, SyntheticServices.TYPE_A);
+        byte[] query =
+                SyntheticServices.query(1, EndpointChurn.PROBE_SERVICE, SyntheticServices.TYPE_A);
         DatagramPacket response = new DatagramPacket(new byte[1232], 1232);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -151,8 +159,9 @@ final class EndpointChurnBenchmark {
     }
 
     /**
- * Returns the address that encodes a timestamp, or an empty array before the first change. Each A record takes 16 bytes.
- */
+     * Returns the address that encodes a timestamp, or an empty array before the first change. Each
+     * A record takes 16 bytes.
+     */
     private static byte[] timestampAddress(DatagramPacket response) {
         byte[] data = response.getData();
         for (int end = response.getLength(); end >= 16; end -= 16) {

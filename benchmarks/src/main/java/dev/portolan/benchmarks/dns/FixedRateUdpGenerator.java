@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A single-threaded load generator that sends the query mix of {@link UdpLoadGenerator} at a fixed rate to one or more servers.
- * 
- * <p>Latency counts from the scheduled send time, which avoids coordinated omission. Queries that were due or in flight while this thread stalled are marked, because their latency is not the server's.
+ * A single-threaded load generator that sends the query mix of {@link UdpLoadGenerator} at a fixed
+ * rate to one or more servers.
+ *
+ * <p>Latency counts from the scheduled send time, which avoids coordinated omission. Queries that
+ * were due or in flight while this thread stalled are marked, because their latency is not the
+ * server's.
  */
 final class FixedRateUdpGenerator {
     private static final Duration LOSS_TIMEOUT = Duration.ofSeconds(1);
 
-    /**
- * A longer loop iteration means that this thread was stalled.
- */
+    /** A longer loop iteration means that this thread was stalled. */
     private static final Duration STALL_THRESHOLD = Duration.ofNanos(200_000);
 
     private final byte[][] queries = UdpLoadGenerator.queryMix();
@@ -30,9 +31,7 @@ final class FixedRateUdpGenerator {
 
     private long lastStallEndNanos;
 
-    /**
- * The response latencies of one server.
- */
+    /** The response latencies of one server. */
     static final class Latencies {
         private final int[] micros;
         private final BitSet affectedByStall;
@@ -43,15 +42,14 @@ final class FixedRateUdpGenerator {
         }
 
         /**
- * Returns the latencies in query order, with one second for a lost query. The array is not copied.
- */
+         * Returns the latencies in query order, with one second for a lost query. The array is not
+         * copied.
+         */
         int[] allMicros() {
             return micros;
         }
 
-        /**
- * Returns the latencies that no stall of the generator affected, in ascending order.
- */
+        /** Returns the latencies that no stall of the generator affected, in ascending order. */
         int[] sortedMicros() {
             return IntStream.range(0, micros.length)
                     .filter(number -> !affectedByStall.get(number))
@@ -61,18 +59,14 @@ final class FixedRateUdpGenerator {
         }
     }
 
-    /**
- * The socket and the measurements for one server.
- */
+    /** The socket and the measurements for one server. */
     private final class ServerSession implements AutoCloseable {
         private final InetSocketAddress server;
         private final UdpSocket socket;
         private final int[] micros;
         private final BitSet affectedByStall = new BitSet();
 
-        /**
- * The sequence number plus one of each query in flight, by DNS message ID; 0 for none.
- */
+        /** The sequence number plus one of each query in flight, by DNS message ID; 0 for none. */
         private final int[] inFlight = new int[queries.length];
 
         private int answered;
@@ -90,9 +84,7 @@ final class FixedRateUdpGenerator {
             socket.send(queries[id], queries[id].length, socket.address().getAddress(), server);
         }
 
-        /**
- * Records the responses that have arrived, and returns true if there were any.
- */
+        /** Records the responses that have arrived, and returns true if there were any. */
         boolean receive(long start, double perSecond) throws IOException {
             int received = socket.receive(false);
             long now = System.nanoTime();
@@ -118,9 +110,10 @@ final class FixedRateUdpGenerator {
     }
 
     /**
- * Sends the same queries to all ports simultaneously.
- * @return the latencies for each port, in order
- */
+     * Sends the same queries to all ports simultaneously.
+     *
+     * @return the latencies for each port, in order
+     */
     @SuppressWarnings("ThreadPriorityCheck") // Yielding lets the kernel deliver packets.
     List<Latencies> run(double perSecond, Duration duration, int... ports) throws IOException {
         int count = (int) (perSecond * duration.toNanos() / 1e9);
@@ -134,7 +127,9 @@ final class FixedRateUdpGenerator {
             lastStallEndNanos = start - 1;
             long previousIteration = start;
             int sent = 0;
-            for (long now = start; hasUnanswered(sessions, count) && now < end; now = System.nanoTime()) {
+            for (long now = start;
+                    hasUnanswered(sessions, count) && now < end;
+                    now = System.nanoTime()) {
                 if (now - previousIteration > STALL_THRESHOLD.toNanos()) {
                     lastStallEndNanos = now;
                 }
@@ -152,7 +147,9 @@ final class FixedRateUdpGenerator {
                     Thread.yield();
                 }
             }
-            return sessions.stream().map(session -> new Latencies(session.micros, session.affectedByStall)).toList();
+            return sessions.stream()
+                    .map(session -> new Latencies(session.micros, session.affectedByStall))
+                    .toList();
         } finally {
             for (ServerSession session : sessions) {
                 session.close();

@@ -10,17 +10,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A load generator that opens new connections, each with a full TLS handshake. A handshake costs the client as much as the server, so compare the server's CPU time instead of the rate.
+ * A load generator that opens new connections, each with a full TLS handshake. A handshake costs
+ * the client as much as the server, so compare the server's CPU time instead of the rate.
+ *
  * @param directory the directory for the client programs' output
  */
 record HandshakeLoadGenerator(Path directory) {
     private static final int CONCURRENT_CONNECTIONS = 50;
-    private static final Pattern OPENSSL_CONNECTIONS = Pattern.compile("(\\d+) connections in \\d+ real seconds");
+    private static final Pattern OPENSSL_CONNECTIONS =
+            Pattern.compile("(\\d+) connections in \\d+ real seconds");
     private static final Pattern H2LOAD_SUCCESSES = Pattern.compile("status codes: (\\d+) 2xx");
 
     /**
- * Runs {@code openssl s_time} for a whole number of seconds, and returns the number of handshakes.
- */
+     * Runs {@code openssl s_time} for a whole number of seconds, and returns the number of
+     * handshakes.
+     */
     long runTls(DnsServerProcess server, Duration duration) throws IOException {
         return runAndCount(
                 OPENSSL_CONNECTIONS,
@@ -34,11 +38,13 @@ record HandshakeLoadGenerator(Path directory) {
     }
 
     /**
- * Runs {@code h2load} with one DoH query per connection, and returns the number of responses.
- */
+     * Runs {@code h2load} with one DoH query per connection, and returns the number of responses.
+     */
     long runHttps(DnsServerProcess server, Duration duration) throws IOException {
         String query =
-                Base64.getUrlEncoder().withoutPadding().encodeToString(SyntheticServices.query(0, 1));
+                Base64.getUrlEncoder()
+                        .withoutPadding()
+                        .encodeToString(SyntheticServices.query(0, 1));
         long end = System.nanoTime() + duration.toNanos();
         long answered = 0;
         while (System.nanoTime() < end) {

@@ -14,25 +14,26 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The results of putting several DNS servers under load in alternation, so that changes in machine speed affect all alike. Reported values are medians over the rounds.
+ * The results of putting several DNS servers under load in alternation, so that changes in machine
+ * speed affect all alike. Reported values are medians over the rounds.
  */
 record InterleavedRounds(Map<String, List<RoundResult>> results) {
     /**
- * The result of one server in one round.
- * @param perSecond responses per second
- * @param cpuMicros the server's CPU time per response
- */
+     * The result of one server in one round.
+     *
+     * @param perSecond responses per second
+     * @param cpuMicros the server's CPU time per response
+     */
     record RoundResult(double perSecond, double cpuMicros) {}
 
-    /**
- * A load that runs against a server for a given time and returns the number of responses.
- */
+    /** A load that runs against a server for a given time and returns the number of responses. */
     @FunctionalInterface
     interface Load {
         long run(DnsServerProcess server, Duration duration) throws IOException;
     }
 
-    static InterleavedRounds run(int rounds, Duration duration, Load load, DnsServerProcess... servers)
+    static InterleavedRounds run(
+            int rounds, Duration duration, Load load, DnsServerProcess... servers)
             throws IOException {
         Map<String, List<RoundResult>> results = new LinkedHashMap<>();
         for (int round = 0; round < rounds; round++) {
@@ -44,33 +45,48 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
         return new InterleavedRounds(results);
     }
 
-    private static RoundResult runRound(DnsServerProcess server, Duration duration, Load load) throws IOException {
+    private static RoundResult runRound(DnsServerProcess server, Duration duration, Load load)
+            throws IOException {
         long start = System.nanoTime();
         Duration before = server.process().cpuTime();
         long responses = load.run(server, duration);
         double nanos = server.process().cpuTime().minus(before).toNanos();
-        return new RoundResult(responses * 1e9 / (System.nanoTime() - start), nanos / 1e3 / responses);
+        return new RoundResult(
+                responses * 1e9 / (System.nanoTime() - start), nanos / 1e3 / responses);
     }
 
-    /**
- * Returns a row with Portolan's throughput divided by the peer's.
- */
-    ResultRow throughputRow(String label, DnsServerProcess portolan, DnsServerProcess peer, double goalRatio) {
-        return row(label, portolan, peer, goalRatio, (portolanRound, peerRound) -> portolanRound.perSecond() / peerRound.perSecond());
+    /** Returns a row with Portolan's throughput divided by the peer's. */
+    ResultRow throughputRow(
+            String label, DnsServerProcess portolan, DnsServerProcess peer, double goalRatio) {
+        return row(
+                label,
+                portolan,
+                peer,
+                goalRatio,
+                (portolanRound, peerRound) -> portolanRound.perSecond() / peerRound.perSecond());
     }
 
-    /**
- * Returns a row with the peer's CPU time per response divided by Portolan's.
- */
-    ResultRow cpuEfficiencyRow(String label, DnsServerProcess portolan, DnsServerProcess peer, double goalRatio) {
-        return row(label, portolan, peer, goalRatio, (portolanRound, peerRound) -> peerRound.cpuMicros() / portolanRound.cpuMicros());
+    /** Returns a row with the peer's CPU time per response divided by Portolan's. */
+    ResultRow cpuEfficiencyRow(
+            String label, DnsServerProcess portolan, DnsServerProcess peer, double goalRatio) {
+        return row(
+                label,
+                portolan,
+                peer,
+                goalRatio,
+                (portolanRound, peerRound) -> peerRound.cpuMicros() / portolanRound.cpuMicros());
     }
 
     private interface Ratio {
         double of(RoundResult portolan, RoundResult peer);
     }
 
-    private ResultRow row(String label, DnsServerProcess portolan, DnsServerProcess peer, double goalRatio, Ratio ratio) {
+    private ResultRow row(
+            String label,
+            DnsServerProcess portolan,
+            DnsServerProcess peer,
+            double goalRatio,
+            Ratio ratio) {
         List<RoundResult> portolanRounds = resultsOf(portolan);
         List<RoundResult> peerRounds = resultsOf(peer);
         List<Double> ratios = new ArrayList<>();
@@ -85,9 +101,7 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
                 Optional.of(describe(peer) + "; portolan" + formatMedians(portolanRounds)));
     }
 
-    /**
- * Returns the median CPU time per response.
- */
+    /** Returns the median CPU time per response. */
     double cpuMicros(DnsServerProcess server) {
         return median(resultsOf(server), RoundResult::cpuMicros);
     }

@@ -1,12 +1,12 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.discovery.catalog.CatalogBuilder;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.service.ServiceAnswer;
-import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.catalog.CatalogCacheFile;
 import dev.portolan.model.resource.Document;
@@ -29,7 +29,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A benchmark of load time, memory and lookup time for a catalog of one million services with one to five addresses each. A fresh JVM runs {@link #main} with the saved catalog file as its argument.
+ * A benchmark of load time, memory and lookup time for a catalog of one million services with one
+ * to five addresses each. A fresh JVM runs {@link #main} with the saved catalog file as its
+ * argument.
  */
 final class LargeCatalogBenchmark {
     private static final int NAMES = 1_000_000;
@@ -85,8 +87,9 @@ final class LargeCatalogBenchmark {
     }
 
     /**
- * Parses the child's result line once it is complete: load seconds, bytes per name, and nanoseconds per lookup.
- */
+     * Parses the child's result line once it is complete: load seconds, bytes per name, and
+     * nanoseconds per lookup.
+     */
     private static Optional<double[]> readResults(Path output) {
         try {
             return Files.readAllLines(output).stream()
@@ -107,7 +110,14 @@ final class LargeCatalogBenchmark {
             ServiceCatalog catalog = catalogFile.read().orElseThrow();
             double seconds = (System.nanoTime() - start) / 1e9;
             double bytes = (double) (usedHeap() - before) / NAMES;
-            System.out.println("figures " + seconds + " " + bytes + " " + measureLookupNanos(catalog) + " end");
+            System.out.println(
+                    "figures "
+                            + seconds
+                            + " "
+                            + bytes
+                            + " "
+                            + measureLookupNanos(catalog)
+                            + " end");
         }
         System.in.transferTo(OutputStream.nullOutputStream());
     }
@@ -118,8 +128,10 @@ final class LargeCatalogBenchmark {
     }
 
     /**
- * Returns the median lookup time over many small batches. Names are built just before each batch, so that they are in the CPU cache like the name of a real query, while their catalog entries are not.
- */
+     * Returns the median lookup time over many small batches. Names are built just before each
+     * batch, so that they are in the CPU cache like the name of a real query, while their catalog
+     * entries are not.
+     */
     private static double measureLookupNanos(ServiceCatalog catalog) {
         SplittableRandom random = new SplittableRandom(1);
         ServiceName[] names = new ServiceName[BATCH_SIZE];
@@ -140,9 +152,7 @@ final class LargeCatalogBenchmark {
         return batchNanos[BATCHES / 2];
     }
 
-    /**
- * Returns the addresses of a service in wire format.
- */
+    /** Returns the addresses of a service in wire format. */
     private static List<byte[]> addresses(ServiceCatalog catalog, ServiceName name) {
         return catalog.resolve(name, ClientLocation.anywhere())
                 .map(resolved -> ((ServiceAnswer.Addresses) resolved).bytes())

@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.dns.socket.PlaintextStream;
 import dev.portolan.dns.socket.NonBlockingStream;
+import dev.portolan.dns.socket.PlaintextStream;
 import dev.portolan.dns.socket.TlsStream;
 
 import java.io.IOException;
@@ -18,9 +18,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /**
- * A single-threaded load generator that pipelines the query mix of {@link UdpLoadGenerator} over TCP or TLS.
- * 
- * <p>Each client sends {@link #BATCH_SIZE} queries in one write and waits for all responses. Each query gets its own TLS record, because some servers stall if a record contains several.
+ * A single-threaded load generator that pipelines the query mix of {@link UdpLoadGenerator} over
+ * TCP or TLS.
+ *
+ * <p>Each client sends {@link #BATCH_SIZE} queries in one write and waits for all responses. Each
+ * query gets its own TLS record, because some servers stall if a record contains several.
  */
 final class PipelinedTcpGenerator {
     private static final int CLIENTS = 16;
@@ -51,9 +53,10 @@ final class PipelinedTcpGenerator {
     }
 
     /**
- * Generates load and returns the number of responses.
- * @throws IOException on an error response or a timeout
- */
+     * Generates load and returns the number of responses.
+     *
+     * @throws IOException on an error response or a timeout
+     */
     long run(int port, boolean secure, Duration duration) throws IOException {
         List<Client> clients = new ArrayList<>();
         var buffers = new TlsStream.Buffers();
@@ -92,11 +95,10 @@ final class PipelinedTcpGenerator {
     private final class Client {
         private final SocketChannel channel;
         private final NonBlockingStream nonBlockingStream;
-        private final ByteBuffer responses = ByteBuffer.allocateDirect(2 * NonBlockingStream.READ_BUFFER_BYTES);
+        private final ByteBuffer responses =
+                ByteBuffer.allocateDirect(2 * NonBlockingStream.READ_BUFFER_BYTES);
 
-        /**
- * The responses still expected before the next batch is sent.
- */
+        /** The responses still expected before the next batch is sent. */
         private int inFlight;
 
         Client(int port, boolean secure, TlsStream.Buffers buffers) throws IOException {
@@ -109,7 +111,8 @@ final class PipelinedTcpGenerator {
             nonBlockingStream = secure ? handshake(buffered, buffers) : buffered;
         }
 
-        private NonBlockingStream handshake(NonBlockingStream transport, TlsStream.Buffers buffers) throws IOException {
+        private NonBlockingStream handshake(NonBlockingStream transport, TlsStream.Buffers buffers)
+                throws IOException {
             SSLEngine engine = tls.createSSLEngine();
             engine.setUseClientMode(true);
             var secure = new TlsStream(transport, engine, buffers);
@@ -125,8 +128,9 @@ final class PipelinedTcpGenerator {
         }
 
         /**
- * Reads the available responses and returns their number. Sends the next batch once none are outstanding.
- */
+         * Reads the available responses and returns their number. Sends the next batch once none
+         * are outstanding.
+         */
         int poll() throws IOException {
             int count = 0;
             if (nonBlockingStream.read(responses) < 0) {
@@ -157,7 +161,8 @@ final class PipelinedTcpGenerator {
             int end = batch.limit();
             while (batch.position() < end) {
                 int length = batch.getShort(batch.position()) & 0xffff;
-                nonBlockingStream.write(batch.limit(batch.position() + LENGTH_PREFIX_BYTES + length));
+                nonBlockingStream.write(
+                        batch.limit(batch.position() + LENGTH_PREFIX_BYTES + length));
                 batch.limit(end);
             }
         }
@@ -169,9 +174,7 @@ final class PipelinedTcpGenerator {
         }
     }
 
-    /**
- * A link that buffers writes until it is flushed.
- */
+    /** A link that buffers writes until it is flushed. */
     private static final class BufferedLink implements NonBlockingStream {
         private final NonBlockingStream transport;
         private final ByteBuffer written = ByteBuffer.allocateDirect(READ_BUFFER_BYTES);

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * The durations and the number of rounds of a DNS server comparison.
+ *
  * @param warmUp the warm-up of each Portolan server before the first round
  * @param roundDuration the time for which one server is under load in each round
  */

@@ -5,14 +5,13 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
 /**
- * A fake Kubernetes cluster for the {@code kubernetes} plugin, with the same service names as {@link SyntheticServices}.
+ * A fake Kubernetes cluster for the {@code kubernetes} plugin, with the same service names as
+ * {@link SyntheticServices}.
  */
 final class SyntheticKubernetesServices {
     private SyntheticKubernetesServices() {}
 
-    /**
- * Returns a source that delivers all objects immediately and never changes.
- */
+    /** Returns a source that delivers all objects immediately and never changes. */
     static KubernetesSource source() {
         return (request, listener) -> {
             listener.onUpsert(

@@ -13,7 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * The data of the DNS benchmarks: 10,000 services exported from three member clusters, and wire-format queries for them.
+ * The data of the DNS benchmarks: 10,000 services exported from three member clusters, and
+ * wire-format queries for them.
  */
 final class SyntheticServices {
     static final int TYPE_A = 1;
@@ -51,7 +52,8 @@ final class SyntheticServices {
         for (int service = 0; service < SERVICES; service++) {
             store.write(
                     Write.create(
-                            new ResourceKey(ResourceType.SERVICE_EXPORTS, NAMESPACE, serviceName(service)),
+                            new ResourceKey(
+                                    ResourceType.SERVICE_EXPORTS, NAMESPACE, serviceName(service)),
                             Document.parse(
                                     """
                                     {"apiVersion": "multicluster.x-k8s.io/v1beta1", "kind": "ServiceExport",
@@ -62,7 +64,8 @@ final class SyntheticServices {
                 String objectName = serviceName(service) + ".m" + member;
                 store.write(
                         Write.create(
-                                new ResourceKey(ResourceType.MEMBER_SERVICES, NAMESPACE, objectName),
+                                new ResourceKey(
+                                        ResourceType.MEMBER_SERVICES, NAMESPACE, objectName),
                                 Document.parse(
                                         """
                                         {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
@@ -72,27 +75,27 @@ final class SyntheticServices {
                                            "clusterIps": ["10.4%3$d.0.9"], "gatewayAddresses": ["127.20.%3$d.10"],
                                            "endpoints": [{"address": "10.14%3$d.0.1", "ready": true}]}}
                                         """
-                                                .formatted(objectName, serviceName(service), member))));
+                                                .formatted(
+                                                        objectName,
+                                                        serviceName(service),
+                                                        member))));
             }
         }
     }
 
-    /**
- * Waits, with a timeout, until the service catalog is loaded.
- */
+    /** Waits, with a timeout, until the service catalog is loaded. */
     static void awaitCatalog(CatalogSource catalog) throws InterruptedException {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (catalog.current().isEmpty()) {
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("the service catalog was not loaded within " + TIMEOUT);
+                throw new IllegalStateException(
+                        "the service catalog was not loaded within " + TIMEOUT);
             }
             Thread.sleep(10);
         }
     }
 
-    /**
- * Encodes an A query for a service, as a stub resolver sends it.
- */
+    /** Encodes an A query for a service, as a stub resolver sends it. */
     static byte[] query(int id, int service) {
         return query(id, serviceName(service), TYPE_A);
     }

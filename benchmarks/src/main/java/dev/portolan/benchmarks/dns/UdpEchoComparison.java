@@ -14,7 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A comparison of UDP throughput with an echo server in C, which shows the limit that the kernel sets. The echo server is compiled locally.
+ * A comparison of UDP throughput with an echo server in C, which shows the limit that the kernel
+ * sets. The echo server is compiled locally.
  */
 final class UdpEchoComparison {
     private static final Logger log = LoggerFactory.getLogger(UdpEchoComparison.class);
@@ -23,8 +24,9 @@ final class UdpEchoComparison {
     private UdpEchoComparison() {}
 
     /**
- * Compiles and starts the echo server. Logs a warning and returns empty if there is no C compiler.
- */
+     * Compiles and starts the echo server. Logs a warning and returns empty if there is no C
+     * compiler.
+     */
     static Optional<DnsServerProcess> start(Path directory) throws IOException {
         Path source = directory.resolve("echo.c");
         try (InputStream in = UdpEchoComparison.class.getResourceAsStream("echo.c")) {
@@ -43,7 +45,8 @@ final class UdpEchoComparison {
             }
         } catch (IOException e) {
             log.warn(
-                    "skipping the C echo comparison because there is no C compiler: apt-get install gcc ({})",
+                    "skipping the C echo comparison because there is no C compiler: apt-get install"
+                            + " gcc ({})",
                     e.toString());
             return Optional.empty();
         }
@@ -56,10 +59,9 @@ final class UdpEchoComparison {
                         directory));
     }
 
-    /**
- * Compares the throughput. Portolan's UDP path must already be warm.
- */
-    static ResultRow measure(DnsServerProcess portolan, DnsServerProcess echo, boolean quick) throws IOException {
+    /** Compares the throughput. Portolan's UDP path must already be warm. */
+    static ResultRow measure(DnsServerProcess portolan, DnsServerProcess echo, boolean quick)
+            throws IOException {
         RoundTiming timing = RoundTiming.of(quick);
         var generator = new UdpLoadGenerator();
         return InterleavedRounds.run(
@@ -68,6 +70,7 @@ final class UdpEchoComparison {
                         (server, duration) -> generator.run(server.ports().plain(), duration),
                         portolan,
                         echo)
-                .throughputRow("UDP, names from a file, as a share of ", portolan, echo, GOAL_RATIO);
+                .throughputRow(
+                        "UDP, names from a file, as a share of ", portolan, echo, GOAL_RATIO);
     }
 }

@@ -13,31 +13,28 @@ import java.util.stream.IntStream;
 
 /**
  * Two comparisons of UDP latency.
- * 
- * <p>The first alternates between Portolan and NSD at half of NSD's maximum rate, with real-time priority to exclude other work on their core. The second runs Portolan and an echo server together on one core. A pause of the whole machine delays both, so it can be subtracted.
+ *
+ * <p>The first alternates between Portolan and NSD at half of NSD's maximum rate, with real-time
+ * priority to exclude other work on their core. The second runs Portolan and an echo server
+ * together on one core. A pause of the whole machine delays both, so it can be subtracted.
  */
 final class UdpLatencyComparison {
     private static final double GOAL_P999_MILLIS = 2;
     private static final double STEADY_RATE = 20_000;
 
-    /**
- * The window within which delays of both servers are attributed to the same pause.
- */
+    /** The window within which delays of both servers are attributed to the same pause. */
     private static final Duration PAUSE_WINDOW = Duration.ofMillis(20);
 
     private static final double GOAL_MAX_PAUSE_MILLIS = 10;
 
-    /**
- * Rounds that are discarded while the JIT compiles the load generator.
- */
+    /** Rounds that are discarded while the JIT compiles the load generator. */
     private static final int WARM_UP_ROUNDS = 5;
 
     private UdpLatencyComparison() {}
 
-    /**
- * Compares latency quantiles with NSD. Portolan's UDP path must already be warm.
- */
-    static List<ResultRow> compareWithNsd(ComparedDnsServers servers, boolean quick) throws IOException {
+    /** Compares latency quantiles with NSD. Portolan's UDP path must already be warm. */
+    static List<ResultRow> compareWithNsd(ComparedDnsServers servers, boolean quick)
+            throws IOException {
         RoundTiming timing = RoundTiming.of(quick);
         DnsServerProcess nsd = servers.nsd();
         DnsServerProcess file = servers.file();
@@ -72,22 +69,25 @@ final class UdpLatencyComparison {
                 ratioRow("latency of 99 %" + conditions, portolanRounds, nsdRounds, 0.99),
                 new ResultRow(
                         "latency of 99.9 %" + conditions,
-                        InterleavedRounds.median(portolanRounds, round -> quantile(round, 0.999)) / 1e3,
+                        InterleavedRounds.median(portolanRounds, round -> quantile(round, 0.999))
+                                / 1e3,
                         "ms",
                         new ResultRow.Goal.AtMost(GOAL_P999_MILLIS),
                         Optional.of(
                                 String.format(
                                         Locale.ROOT,
                                         "NSD %.2f ms",
-                                        InterleavedRounds.median(nsdRounds, round -> quantile(round, 0.999))
+                                        InterleavedRounds.median(
+                                                        nsdRounds, round -> quantile(round, 0.999))
                                                 / 1e3))));
     }
 
     /**
- * Sends the same queries to both servers simultaneously, for ten minutes or, in a quick run, one.
- */
-    static List<ResultRow> compareWithEcho(DnsServerProcess portolan, DnsServerProcess echo, boolean quick)
-            throws IOException {
+     * Sends the same queries to both servers simultaneously, for ten minutes or, in a quick run,
+     * one.
+     */
+    static List<ResultRow> compareWithEcho(
+            DnsServerProcess portolan, DnsServerProcess echo, boolean quick) throws IOException {
         var generator = new FixedRateUdpGenerator();
         int[] ports = {portolan.ports().plain(), echo.ports().plain()};
         var _ = generator.run(STEADY_RATE, Duration.ofSeconds(5), ports);
@@ -118,8 +118,9 @@ final class UdpLatencyComparison {
     }
 
     /**
- * Returns the amount by which each latency exceeds the baseline's maximum in the same and the adjacent windows.
- */
+     * Returns the amount by which each latency exceeds the baseline's maximum in the same and the
+     * adjacent windows.
+     */
     static int[] excessLatency(int[] micros, int[] baseline) {
         int windowSize = (int) (STEADY_RATE * PAUSE_WINDOW.toNanos() / 1e9);
         int[] windowMaxima =
@@ -128,7 +129,8 @@ final class UdpLatencyComparison {
                                 Arrays.stream(
                                                 baseline,
                                                 window * windowSize,
-                                                Math.min(baseline.length, (window + 1) * windowSize))
+                                                Math.min(
+                                                        baseline.length, (window + 1) * windowSize))
                                         .max()
                                         .orElse(0))
                         .toArray();
@@ -140,15 +142,24 @@ final class UdpLatencyComparison {
                                     windowMaxima[window],
                                     Math.max(
                                             windowMaxima[Math.max(0, window - 1)],
-                                            windowMaxima[Math.min(windowMaxima.length - 1, window + 1)]));
+                                            windowMaxima[
+                                                    Math.min(
+                                                            windowMaxima.length - 1, window + 1)]));
                     return Math.max(0, micros[i] - nearbyMax);
                 })
                 .toArray();
     }
 
-    private static int[] runRound(FixedRateUdpGenerator generator, double rate, RoundTiming timing, DnsServerProcess server)
+    private static int[] runRound(
+            FixedRateUdpGenerator generator,
+            double rate,
+            RoundTiming timing,
+            DnsServerProcess server)
             throws IOException {
-        return generator.run(rate, timing.roundDuration(), server.ports().plain()).getFirst().sortedMicros();
+        return generator
+                .run(rate, timing.roundDuration(), server.ports().plain())
+                .getFirst()
+                .sortedMicros();
     }
 
     private static String describeBoth(int[] portolan, int[] echo, double fraction) {
@@ -159,8 +170,10 @@ final class UdpLatencyComparison {
                 quantile(portolan, fraction) / 1e3);
     }
 
-    private static ResultRow ratioRow(String label, List<int[]> portolanRounds, List<int[]> nsdRounds, double fraction) {
-        double measured = InterleavedRounds.median(portolanRounds, round -> quantile(round, fraction));
+    private static ResultRow ratioRow(
+            String label, List<int[]> portolanRounds, List<int[]> nsdRounds, double fraction) {
+        double measured =
+                InterleavedRounds.median(portolanRounds, round -> quantile(round, fraction));
         double peer = InterleavedRounds.median(nsdRounds, round -> quantile(round, fraction));
         return new ResultRow(
                 label + ", as a multiple of NSD",

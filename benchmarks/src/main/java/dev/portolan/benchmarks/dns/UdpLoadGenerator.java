@@ -12,15 +12,18 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A closed-loop DNS load generator over UDP: each response triggers the next query. In the default mix, 80 % of the queries find an address, 10 % get NXDOMAIN and 10 % NODATA. It uses one thread and batched I/O, so that it costs less than any server under test.
+ * A closed-loop DNS load generator over UDP: each response triggers the next query. In the default
+ * mix, 80 % of the queries find an address, 10 % get NXDOMAIN and 10 % NODATA. It uses one thread
+ * and batched I/O, so that it costs less than any server under test.
  */
 final class UdpLoadGenerator {
     private static final int QUERY_COUNT = 0x10000;
     private static final int SOCKET_COUNT = 4;
 
     /**
- * The queries in flight per socket. All windows together fit into a server's default receive buffer.
- */
+     * The queries in flight per socket. All windows together fit into a server's default receive
+     * buffer.
+     */
     private static final int WINDOW = 48;
 
     private static final Duration LOSS_TIMEOUT = Duration.ofMillis(100);
@@ -35,16 +38,15 @@ final class UdpLoadGenerator {
     }
 
     /**
- * Creates a generator with custom queries.
- * @param queries one query for each DNS message ID
- */
+     * Creates a generator with custom queries.
+     *
+     * @param queries one query for each DNS message ID
+     */
     UdpLoadGenerator(byte[][] queries) {
         this.queries = queries;
     }
 
-    /**
- * Returns the default mix, with one query per message ID. The mix is the same in every run.
- */
+    /** Returns the default mix, with one query per message ID. The mix is the same in every run. */
     static byte[][] queryMix() {
         byte[][] queries = new byte[QUERY_COUNT][];
         SplittableRandom random = new SplittableRandom(1);
@@ -54,17 +56,23 @@ final class UdpLoadGenerator {
             queries[id] =
                     withEdns(
                             kind == 0
-                                    ? SyntheticServices.query(id, "missing-" + name, SyntheticServices.TYPE_A)
+                                    ? SyntheticServices.query(
+                                            id, "missing-" + name, SyntheticServices.TYPE_A)
                                     : SyntheticServices.query(
-                                            id, name, kind == 1 ? SyntheticServices.TYPE_AAAA : SyntheticServices.TYPE_A));
+                                            id,
+                                            name,
+                                            kind == 1
+                                                    ? SyntheticServices.TYPE_AAAA
+                                                    : SyntheticServices.TYPE_A));
         }
         return queries;
     }
 
     /**
- * Generates load and returns the number of responses.
- * @throws IOException on an RCODE other than NOERROR and NXDOMAIN
- */
+     * Generates load and returns the number of responses.
+     *
+     * @throws IOException on an RCODE other than NOERROR and NXDOMAIN
+     */
     long run(int port, Duration duration) throws IOException {
         var server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         List<UdpSocket> sockets = new ArrayList<>();
@@ -136,9 +144,7 @@ final class UdpLoadGenerator {
         return queries[next];
     }
 
-    /**
- * Appends an OPT record with a UDP payload size of 1232 bytes (RFC 6891).
- */
+    /** Appends an OPT record with a UDP payload size of 1232 bytes (RFC 6891). */
     private static byte[] withEdns(byte[] query) {
         byte[] extended = Arrays.copyOf(query, query.length + 11);
         extended[11] = 1;

@@ -8,21 +8,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A comparison of UDP throughput with NSD, Knot and BIND. The servers are pinned to one core and the load generator to another.
+ * A comparison of UDP throughput with NSD, Knot and BIND. The servers are pinned to one core and
+ * the load generator to another.
  */
 final class UdpThroughputComparison {
     private static final double GOAL_CPU_MICROS = 6;
 
     /**
- * The CPU time per query of CoreDNS 1.14.7 with {@code errors cache loadbalance file}, measured earlier on a comparable machine.
- */
+     * The CPU time per query of CoreDNS 1.14.7 with {@code errors cache loadbalance file}, measured
+     * earlier on a comparable machine.
+     */
     private static final double COREDNS_CPU_MICROS = 44;
 
     private UdpThroughputComparison() {}
 
     static List<ResultRow> measure(ComparedDnsServers servers, boolean quick) throws IOException {
         var generator = new UdpLoadGenerator();
-        InterleavedRounds.Load load = (server, duration) -> generator.run(server.ports().plain(), duration);
+        InterleavedRounds.Load load =
+                (server, duration) -> generator.run(server.ports().plain(), duration);
         DnsServerProcess file = servers.file();
         DnsServerProcess chain = servers.chain();
         DnsServerProcess kubernetes = servers.kubernetes();
@@ -41,7 +44,8 @@ final class UdpThroughputComparison {
                         chain,
                         kubernetes);
         String label =
-                "UDP, %,d names from a file, as a multiple of ".formatted(SyntheticServices.SERVICES);
+                "UDP, %,d names from a file, as a multiple of "
+                        .formatted(SyntheticServices.SERVICES);
         String pluginChain = "errors cache prometheus loadbalance portolan";
         return List.of(
                 rounds.throughputRow(label, file, servers.nsd(), 1.25),
@@ -53,9 +57,11 @@ final class UdpThroughputComparison {
                         "µs",
                         new ResultRow.Goal.AtMost(GOAL_CPU_MICROS),
                         Optional.of(rounds.describe(servers.nsd()))),
-                rounds.throughputRow("UDP, " + pluginChain + ", as a multiple of ", chain, servers.nsd(), 1),
+                rounds.throughputRow(
+                        "UDP, " + pluginChain + ", as a multiple of ", chain, servers.nsd(), 1),
                 compareWithCoreDns("the same chain", rounds.cpuMicros(chain)),
-                compareWithCoreDns("the same with kubernetes for portolan", rounds.cpuMicros(kubernetes)));
+                compareWithCoreDns(
+                        "the same with kubernetes for portolan", rounds.cpuMicros(kubernetes)));
     }
 
     private static ResultRow compareWithCoreDns(String label, double cpuMicros) {

@@ -1,5 +1,6 @@
 /**
- * Benchmarks of the DNS server: throughput and latency against NSD, Knot and BIND, memory use, and startup.
+ * Benchmarks of the DNS server: throughput and latency against NSD, Knot and BIND, memory use, and
+ * startup.
  */
 @NullMarked
 package dev.portolan.benchmarks.dns;

@@ -1,9 +1,9 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.benchmarks.ChildProcess;
-import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.benchmarks.ChildProcess;
+import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 
@@ -14,9 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * A control node with default settings in a child process, and a client for its API.
- */
+/** A control node with default settings in a child process, and a client for its API. */
 record BenchmarkDaemon(ChildProcess process, ControlClient api) implements AutoCloseable {
     /** Returns once the API serves. The working directory must be a built checkout. */
     static BenchmarkDaemon start(Path directory) throws IOException {

@@ -8,15 +8,16 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * A benchmark of the time from an endpoint becoming ready in a member cluster until the control store has it in a MemberService.
+ * A benchmark of the time from an endpoint becoming ready in a member cluster until the control
+ * store has it in a MemberService.
  */
 final class EndpointLatencyBenchmark {
     private static final int WARM_UPS = 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /**
- * The controllers batch changes for 20 ms. A random delay spreads the samples over that window.
- */
+     * The controllers batch changes for 20 ms. A random delay spreads the samples over that window.
+     */
     private static final int MAX_JITTER_MILLIS = 60;
 
     private final SingleMemberFixture fixture;
@@ -78,9 +79,7 @@ final class EndpointLatencyBenchmark {
                                         endpoint.ready() && endpoint.address().equals(address)));
     }
 
-    /**
- * Replaces the service's endpoints with one ready address.
- */
+    /** Replaces the service's endpoints with one ready address. */
     private void setEndpoint(String address) {
         SingleMemberFixture.upsert(
                 fixture.memberStore(),

@@ -8,7 +8,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The suite {@code portolan bench members-idle}: the daemon's CPU and memory use with many idle member clusters.
+ * The suite {@code portolan bench members-idle}: the daemon's CPU and memory use with many idle
+ * member clusters.
  */
 public final class IdleMembersSuite implements BenchmarkSuite {
     private static final double GOAL_CORE_PERCENT = 30;

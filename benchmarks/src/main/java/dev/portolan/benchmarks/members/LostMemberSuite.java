@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.BenchmarkPoller;
+import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.daemon.client.ControlClient;
@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The suite {@code portolan bench members-lost}: the time from declaring a member cluster lost until the others have all of its Deployments. Every workload starts on the lost member.
+ * The suite {@code portolan bench members-lost}: the time from declaring a member cluster lost
+ * until the others have all of its Deployments. Every workload starts on the lost member.
  */
 public final class LostMemberSuite implements BenchmarkSuite {
     private static final int MEMBERS = 10;
@@ -67,7 +68,8 @@ public final class LostMemberSuite implements BenchmarkSuite {
             String label =
                     "1 of %d simulated members lost, until its %d workloads are applied elsewhere"
                             .formatted(MEMBERS, workloads);
-            return List.of(ResultRow.of(label, seconds, "s", new ResultRow.Goal.AtMost(GOAL_SECONDS)));
+            return List.of(
+                    ResultRow.of(label, seconds, "s", new ResultRow.Goal.AtMost(GOAL_SECONDS)));
         }
     }
 
@@ -119,7 +121,10 @@ public final class LostMemberSuite implements BenchmarkSuite {
                 .flatMap(member ->
                         member
                                 .store()
-                                .list(ResourceType.DEPLOYMENTS, Namespace.NONE, ReadConsistency.LOCAL)
+                                .list(
+                                        ResourceType.DEPLOYMENTS,
+                                        Namespace.NONE,
+                                        ReadConsistency.LOCAL)
                                 .items()
                                 .stream())
                 .map(StoredObject::key)

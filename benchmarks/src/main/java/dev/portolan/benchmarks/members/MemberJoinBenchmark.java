@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A benchmark of the time from joining a large member cluster until it is Ready with a full inventory of its nodes and pods.
+ * A benchmark of the time from joining a large member cluster until it is Ready with a full
+ * inventory of its nodes and pods.
  */
 final class MemberJoinBenchmark {
     static final int NODES = 1_000;
@@ -61,7 +62,9 @@ final class MemberJoinBenchmark {
     private void createPods() {
         List<Write> pods = new ArrayList<>();
         for (StoredObject node :
-                fixture.memberStore().list(ResourceType.NODES, Namespace.NONE, ReadConsistency.LOCAL).items()) {
+                fixture.memberStore()
+                        .list(ResourceType.NODES, Namespace.NONE, ReadConsistency.LOCAL)
+                        .items()) {
             for (int i = 0; i < PODS_PER_NODE; i++) {
                 String name = node.key().name() + "-" + i;
                 pods.add(
@@ -73,9 +76,7 @@ final class MemberJoinBenchmark {
         fixture.memberStore().write(pods);
     }
 
-    /**
- * Returns a pod of realistic size, without managedFields.
- */
+    /** Returns a pod of realistic size, without managedFields. */
     private static Document pod(String name, String node, int number) {
         return Document.parse(
                 """

@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The suite {@code portolan bench members}. It measures one simulated member cluster over HTTP with an in-memory control store, then runs the lost-member and idle suites. A full run adds the real clusters of the {@link BenchmarkLab}.
- * 
- * <p>The goals are Karmada's published results (v1.3, 100 clusters, few objects at a time) where those exist, and otherwise our own.
+ * The suite {@code portolan bench members}. It measures one simulated member cluster over HTTP with
+ * an in-memory control store, then runs the lost-member and idle suites. A full run adds the real
+ * clusters of the {@link BenchmarkLab}.
+ *
+ * <p>The goals are Karmada's published results (v1.3, 100 clusters, few objects at a time) where
+ * those exist, and otherwise our own.
  */
 public final class MembersSuite implements BenchmarkSuite {
     private static final String KARMADA = "Karmada v1.3, 100 clusters, published: ";
@@ -29,17 +32,35 @@ public final class MembersSuite implements BenchmarkSuite {
     public List<ResultRow> run(boolean quick) throws Exception {
         List<ResultRow> rows = new ArrayList<>();
         try (SingleMemberFixture member = SingleMemberFixture.start(20)) {
-            LatencySamples reported = new EndpointLatencyBenchmark(member).measure(quick ? 50 : 500);
+            LatencySamples reported =
+                    new EndpointLatencyBenchmark(member).measure(quick ? 50 : 500);
             String endpoint =
                     "endpoint ready in a member to MemberService in the store, %s (own goal)";
-            rows.add(ownGoalRow(endpoint.formatted("p50"), reported.quantile(0.50), GOAL_ENDPOINT_P50_MILLIS));
-            rows.add(ownGoalRow(endpoint.formatted("p99"), reported.quantile(0.99), GOAL_ENDPOINT_P99_MILLIS));
+            rows.add(
+                    ownGoalRow(
+                            endpoint.formatted("p50"),
+                            reported.quantile(0.50),
+                            GOAL_ENDPOINT_P50_MILLIS));
+            rows.add(
+                    ownGoalRow(
+                            endpoint.formatted("p99"),
+                            reported.quantile(0.99),
+                            GOAL_ENDPOINT_P99_MILLIS));
         }
         try (SingleMemberFixture member = SingleMemberFixture.start(20)) {
-            LatencySamples applied = new PropagationLatencyBenchmark(member).measure(quick ? 30 : 200);
+            LatencySamples applied =
+                    new PropagationLatencyBenchmark(member).measure(quick ? 30 : 200);
             String workload = "commit of a Placement to the Deployment in the member, %s";
-            rows.add(karmadaRow(workload.formatted("p50"), applied.quantile(0.50), KARMADA_APPLY_P50_MILLIS));
-            rows.add(karmadaRow(workload.formatted("p99"), applied.quantile(0.99), KARMADA_APPLY_P99_MILLIS));
+            rows.add(
+                    karmadaRow(
+                            workload.formatted("p50"),
+                            applied.quantile(0.50),
+                            KARMADA_APPLY_P50_MILLIS));
+            rows.add(
+                    karmadaRow(
+                            workload.formatted("p99"),
+                            applied.quantile(0.99),
+                            KARMADA_APPLY_P99_MILLIS));
         }
         try (SingleMemberFixture member = SingleMemberFixture.start(MemberJoinBenchmark.NODES)) {
             LatencySamples joined = new MemberJoinBenchmark(member).measure(quick ? 1 : 9);

@@ -8,15 +8,16 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * A benchmark of the time from writing a Placement until its Deployment exists in the member cluster.
+ * A benchmark of the time from writing a Placement until its Deployment exists in the member
+ * cluster.
  */
 final class PropagationLatencyBenchmark {
     private static final int WARM_UPS = 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /**
- * The controllers batch changes for 20 ms. A random delay spreads the samples over that window.
- */
+     * The controllers batch changes for 20 ms. A random delay spreads the samples over that window.
+     */
     private static final int MAX_JITTER_MILLIS = 60;
 
     private final SingleMemberFixture fixture;
@@ -39,12 +40,11 @@ final class PropagationLatencyBenchmark {
         return LatencySamples.collect(WARM_UPS, count, this::measureOnce);
     }
 
-    /**
- * Propagates a new Deployment, and returns the latency in milliseconds.
- */
+    /** Propagates a new Deployment, and returns the latency in milliseconds. */
     private double measureOnce(int number) throws Exception {
         String name = "web-" + (WARM_UPS + number);
-        SingleMemberFixture.upsert(fixture.controlStore(), ResourceType.DEPLOYMENTS, deployment(name));
+        SingleMemberFixture.upsert(
+                fixture.controlStore(), ResourceType.DEPLOYMENTS, deployment(name));
         Thread.sleep(random.nextInt(MAX_JITTER_MILLIS));
         try (WatchStopwatch applied =
                 WatchStopwatch.start(
@@ -53,7 +53,8 @@ final class PropagationLatencyBenchmark {
                         "Deployment " + name + " in the member",
                         object -> object.key().name().equals(name))) {
             long start = System.nanoTime();
-            SingleMemberFixture.upsert(fixture.controlStore(), ResourceType.PLACEMENTS, placement(name));
+            SingleMemberFixture.upsert(
+                    fixture.controlStore(), ResourceType.PLACEMENTS, placement(name));
             return applied.awaitMillisSince(start, TIMEOUT);
         }
     }

@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A benchmark of the agent in the real clusters of the {@link BenchmarkLab}: its idle CPU and memory use, and the duration of a join.
+ * A benchmark of the agent in the real clusters of the {@link BenchmarkLab}: its idle CPU and
+ * memory use, and the duration of a join.
  */
 record RealAgentBenchmark(BenchmarkLab lab) {
     private static final Duration IDLE_WINDOW = Duration.ofSeconds(40);
@@ -34,7 +35,8 @@ record RealAgentBenchmark(BenchmarkLab lab) {
     private List<ResultRow> measureIdle() throws IOException, InterruptedException {
         long nodePid =
                 Long.parseLong(
-                        Files.readString(LabLayout.clusterDirectory("alpha").resolve("pid")).strip());
+                        Files.readString(LabLayout.clusterDirectory("alpha").resolve("pid"))
+                                .strip());
         ProcessHandle agent =
                 ProcessHandle.of(nodePid).stream()
                         .flatMap(ProcessHandle::descendants)

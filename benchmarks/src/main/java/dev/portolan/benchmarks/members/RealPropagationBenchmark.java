@@ -17,9 +17,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A comparison of propagation to real member clusters with running kubectl against each. It also counts the writes to members after a control node restarts.
- * 
- * <p>The objects are Secrets, ServiceAccounts, headless Services and Deployments without replicas, in equal parts. ConfigMaps are left out because the agents write some, and the metrics count by kind.
+ * A comparison of propagation to real member clusters with running kubectl against each. It also
+ * counts the writes to members after a control node restarts.
+ *
+ * <p>The objects are Secrets, ServiceAccounts, headless Services and Deployments without replicas,
+ * in equal parts. ConfigMaps are left out because the agents write some, and the metrics count by
+ * kind.
  */
 final class RealPropagationBenchmark {
     private static final List<String> COLLECTIONS =
@@ -184,7 +187,8 @@ final class RealPropagationBenchmark {
         }
         lab.run("restart");
         // The marker proves that the new process has made a full pass over each member.
-        lab.kubectl(BenchmarkLab.CONTROL, "-n", federatedNamespace, "create", "configmap", "marker");
+        lab.kubectl(
+                BenchmarkLab.CONTROL, "-n", federatedNamespace, "create", "configmap", "marker");
 
         for (String member : BenchmarkLab.MEMBERS) {
             lab.kubectl(
@@ -204,7 +208,8 @@ final class RealPropagationBenchmark {
         double total = 0;
         for (String member : BenchmarkLab.MEMBERS) {
             total +=
-                    WRITE_COUNTERS.matcher(lab.kubectl(member, "get", "--raw", "/metrics"))
+                    WRITE_COUNTERS
+                            .matcher(lab.kubectl(member, "get", "--raw", "/metrics"))
                             .results()
                             .mapToDouble(sample -> Double.parseDouble(sample.group(1)))
                             .sum();

@@ -8,9 +8,9 @@ import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
+import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 import dev.portolan.simulator.network.CloudRegion;
 
@@ -39,14 +39,16 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A large set of simulated member clusters, reached over TLS. Each renews its agent's Lease at the default interval. Latency probes are off, because probing all pairs would saturate the machine.
+ * A large set of simulated member clusters, reached over TLS. Each renews its agent's Lease at the
+ * default interval. Latency probes are off, because probing all pairs would saturate the machine.
  */
 final class SimulatedMembers implements AutoCloseable {
     static final String MEMBER_CLUSTERS = "/apis/portolan.dev/v1alpha1/memberclusters";
 
     /**
- * The members of a fleet start concurrently. In larger fleets they would exceed their startup timeout.
- */
+     * The members of a fleet start concurrently. In larger fleets they would exceed their startup
+     * timeout.
+     */
     private static final int FLEET_SIZE = 5;
 
     private static final int FIRST_NETWORK = 41;
@@ -64,7 +66,8 @@ final class SimulatedMembers implements AutoCloseable {
                         .gather(Gatherers.windowFixed(FLEET_SIZE))
                         .toList();
         for (List<SimulatedMemberSpec> plans : groups) {
-            var plan = new SimulatedFleetSpec(FIRST_NETWORK + fleets.size(), false, LOCATION, plans);
+            var plan =
+                    new SimulatedFleetSpec(FIRST_NETWORK + fleets.size(), false, LOCATION, plans);
             fleets.add(
                     SimulatedFleet.start(
                             plan, directory, vertx, InstantSource.system(), new SecureRandom()));
@@ -131,7 +134,8 @@ final class SimulatedMembers implements AutoCloseable {
     /** A server builds its TLS context on first use. Hundreds at once would time out the probes. */
     private static void warmUp(SimulatedCluster member) {
         URI api = URI.create(member.apiUrl());
-        var sockets = Pem.sslContextTrusting("the authority", member.caCertificate()).getSocketFactory();
+        var sockets =
+                Pem.sslContextTrusting("the authority", member.caCertificate()).getSocketFactory();
         try (var socket = (SSLSocket) sockets.createSocket(api.getHost(), api.getPort())) {
             socket.setSoTimeout((int) Duration.ofMinutes(1).toMillis());
             socket.startHandshake();

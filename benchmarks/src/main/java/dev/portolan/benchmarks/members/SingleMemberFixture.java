@@ -20,9 +20,9 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
-import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
+import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec.NodeGroup;
 import dev.portolan.simulator.network.CloudRegion;
@@ -40,7 +40,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A federation of one simulated member cluster, reached over HTTPS with a round trip of {@link #ROUND_TRIP_MILLIS}. The member controllers run with production timeouts over an in-memory store.
+ * A federation of one simulated member cluster, reached over HTTPS with a round trip of {@link
+ * #ROUND_TRIP_MILLIS}. The member controllers run with production timeouts over an in-memory store.
  */
 final class SingleMemberFixture implements AutoCloseable {
     static final double ROUND_TRIP_MILLIS = 1;
@@ -88,9 +89,7 @@ final class SingleMemberFixture implements AutoCloseable {
         return (subject, severity, reason, message) -> {};
     }
 
-    /**
- * Starts the simulated cluster and the controllers. The member has not joined yet.
- */
+    /** Starts the simulated cluster and the controllers. The member has not joined yet. */
     static SingleMemberFixture start(int nodes) throws IOException, InterruptedException {
         return new SingleMemberFixture(ScratchDirectory.create("portolan-bench-members"), nodes);
     }
@@ -103,9 +102,7 @@ final class SingleMemberFixture implements AutoCloseable {
         return controlStore;
     }
 
-    /**
- * Returns the store behind the member's API server.
- */
+    /** Returns the store behind the member's API server. */
     ResourceStore memberStore() {
         return fleet.members().getFirst().store();
     }
@@ -128,9 +125,7 @@ final class SingleMemberFixture implements AutoCloseable {
                         """));
     }
 
-    /**
- * Deletes the MemberCluster, and waits until the controllers have disconnected from it.
- */
+    /** Deletes the MemberCluster, and waits until the controllers have disconnected from it. */
     void leave() throws InterruptedException, TimeoutException {
         StoredObject object =
                 controlStore.get(MemberCluster.key(NAME), ReadConsistency.LOCAL).orElseThrow();
@@ -139,7 +134,9 @@ final class SingleMemberFixture implements AutoCloseable {
         while (isConnected()) {
             if (System.nanoTime() > deadline) {
                 throw new TimeoutException(
-                        "the member was still connected " + LEAVE_TIMEOUT.toSeconds() + " s after its removal");
+                        "the member was still connected "
+                                + LEAVE_TIMEOUT.toSeconds()
+                                + " s after its removal");
             }
             Thread.sleep(20);
         }

@@ -16,26 +16,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/**
- * A store watch that records the time of the first event whose object satisfies a condition.
- */
+/** A store watch that records the time of the first event whose object satisfies a condition. */
 final class WatchStopwatch implements AutoCloseable {
     private final CompletableFuture<Long> matchedAtNanos = new CompletableFuture<>();
     private final ResourceStore.Subscription watch;
     private final String description;
 
     private WatchStopwatch(
-            ResourceStore store, ResourceType type, String description, Predicate<StoredObject> condition) {
+            ResourceStore store,
+            ResourceType type,
+            String description,
+            Predicate<StoredObject> condition) {
         this.description = description;
         watch = store.watch(List.of(type), Namespace.NONE, store.revision(), listener(condition));
     }
 
     /**
- * Starts watching at the current revision.
- * @param description the awaited event, for the timeout message
- */
+     * Starts watching at the current revision.
+     *
+     * @param description the awaited event, for the timeout message
+     */
     static WatchStopwatch start(
-            ResourceStore store, ResourceType type, String description, Predicate<StoredObject> condition) {
+            ResourceStore store,
+            ResourceType type,
+            String description,
+            Predicate<StoredObject> condition) {
         return new WatchStopwatch(store, type, description, condition);
     }
 
@@ -57,16 +62,22 @@ final class WatchStopwatch implements AutoCloseable {
     }
 
     /**
- * Waits for the event, and returns the milliseconds from {@code startNanos} to its arrival.
- * @throws TimeoutException if no event matches in time
- */
+     * Waits for the event, and returns the milliseconds from {@code startNanos} to its arrival.
+     *
+     * @throws TimeoutException if no event matches in time
+     */
     double awaitMillisSince(long startNanos, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {
         try {
-            return (matchedAtNanos.get(timeout.toMillis(), TimeUnit.MILLISECONDS) - startNanos) / 1e6;
+            return (matchedAtNanos.get(timeout.toMillis(), TimeUnit.MILLISECONDS) - startNanos)
+                    / 1e6;
         } catch (TimeoutException e) {
             TimeoutException described =
-                    new TimeoutException("timed out after " + timeout.toSeconds() + " s waiting for " + description);
+                    new TimeoutException(
+                            "timed out after "
+                                    + timeout.toSeconds()
+                                    + " s waiting for "
+                                    + description);
             described.initCause(e);
             throw described;
         }

@@ -1,5 +1,6 @@
 /**
- * Benchmarks of member cluster management: joining, propagation, endpoint reporting, failover and idle cost.
+ * Benchmarks of member cluster management: joining, propagation, endpoint reporting, failover and
+ * idle cost.
  */
 @NullMarked
 package dev.portolan.benchmarks.members;

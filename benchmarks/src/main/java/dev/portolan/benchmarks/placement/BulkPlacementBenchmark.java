@@ -2,11 +2,11 @@ package dev.portolan.benchmarks.placement;
 
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.scheduler.Scheduler;
 
 import java.time.Instant;
@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A benchmark that places 100,000 workloads on 1,000 clusters with one thread. Each decision sees the capacity reserved by the earlier ones.
+ * A benchmark that places 100,000 workloads on 1,000 clusters with one thread. Each decision sees
+ * the capacity reserved by the earlier ones.
  */
 final class BulkPlacementBenchmark {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -29,7 +30,9 @@ final class BulkPlacementBenchmark {
 
     private BulkPlacementBenchmark(FleetView emptyFleet) {
         this.emptyFleet = emptyFleet;
-        emptyFleet.members().forEach(member -> clusterIndexes.put(member.name(), clusterIndexes.size()));
+        emptyFleet
+                .members()
+                .forEach(member -> clusterIndexes.put(member.name(), clusterIndexes.size()));
         this.reserved = new ReservedCapacity[clusterIndexes.size()];
         Arrays.fill(reserved, ReservedCapacity.NONE);
     }

@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks.placement;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A deterministic generator of member clusters and workloads for the scheduler benchmarks. The clusters span twenty regions and have ten node shapes each.
+ * A deterministic generator of member clusters and workloads for the scheduler benchmarks. The
+ * clusters span twenty regions and have ten node shapes each.
  */
 final class GeneratedFleet {
     private static final int NODE_SHAPES = 10;
@@ -36,19 +37,20 @@ final class GeneratedFleet {
         return aFleet(members()).build();
     }
 
-    /**
- * Generates the clusters, each with a measured latency to one cluster in every region.
- */
+    /** Generates the clusters, each with a measured latency to one cluster in every region. */
     List<MemberClusterFixture> members() {
         List<MemberClusterFixture> members = new ArrayList<>();
         for (int i = 0; i < clusters; i++) {
             MemberClusterFixture member =
-                    aCluster(name(i)).inRegion("cloud-" + i % 3, "region-" + i % REGIONS).withoutNodes();
+                    aCluster(name(i))
+                            .inRegion("cloud-" + i % 3, "region-" + i % REGIONS)
+                            .withoutNodes();
             for (int shape = 0; shape < NODE_SHAPES; shape++) {
                 member.andNodes(
                         1 + random.nextInt(20),
                         MemberClusterFixture.nodeCapacity(16, 64),
-                        MemberClusterFixture.nodeCapacity(1 + random.nextInt(15), 1 + random.nextInt(60)));
+                        MemberClusterFixture.nodeCapacity(
+                                1 + random.nextInt(15), 1 + random.nextInt(60)));
             }
             for (int to = 0; to < Math.min(REGIONS, clusters); to++) {
                 if (to != i) {
@@ -61,8 +63,9 @@ final class GeneratedFleet {
     }
 
     /**
- * Generates workloads with random resource requests under twenty shared policies. Every fourth has a fresh volume replica on one cluster.
- */
+     * Generates workloads with random resource requests under twenty shared policies. Every fourth
+     * has a fresh volume replica on one cluster.
+     */
     List<PlacementRequest> requests(int count, int maxReplicas) {
         List<PlacementPolicy> policies = new ArrayList<>();
         for (int i = 0; i < POLICIES; i++) {
@@ -88,9 +91,7 @@ final class GeneratedFleet {
         return requests;
     }
 
-    /**
- * Generates a policy that spreads over regions and has clients in two random regions.
- */
+    /** Generates a policy that spreads over regions and has clients in two random regions. */
     PolicyFixture policy(String name) {
         return aPolicy(name)
                 .dividing(ReplicaRule.Division.Capacity)

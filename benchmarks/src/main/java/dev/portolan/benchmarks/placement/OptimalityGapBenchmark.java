@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A benchmark of the cost gap between the optimum and the placements of the scheduler and the rebalancer.
- * 
- * <p>The gap is relative to the solver's lower bound, so it is never understated. Placements with a violated constraint or an unplaced replica have no comparable cost, and are counted separately.
+ * A benchmark of the cost gap between the optimum and the placements of the scheduler and the
+ * rebalancer.
+ *
+ * <p>The gap is relative to the solver's lower bound, so it is never understated. Placements with a
+ * violated constraint or an unplaced replica have no comparable cost, and are counted separately.
  */
 final class OptimalityGapBenchmark {
     private static final long REBALANCE_STEPS = 300_000;
@@ -27,9 +29,11 @@ final class OptimalityGapBenchmark {
     static List<ResultRow> measure(boolean quick) throws IOException {
         List<RecordedOptimum> optima = RecordedOptimum.loadAll();
         OptimalityGapBenchmark greedy = new OptimalityGapBenchmark("as it is first placed");
-        OptimalityGapBenchmark rebalanced = new OptimalityGapBenchmark("after rebalance, moves being free");
+        OptimalityGapBenchmark rebalanced =
+                new OptimalityGapBenchmark("after rebalance, moves being free");
         for (RecordedOptimum optimum : quick ? optima.subList(0, QUICK_FEDERATIONS) : optima) {
-            PlacementQualityEvaluator evaluator = new PlacementQualityEvaluator(SeededFederation.of(optimum.seed(), 0));
+            PlacementQualityEvaluator evaluator =
+                    new PlacementQualityEvaluator(SeededFederation.of(optimum.seed(), 0));
             int[][] placed = evaluator.placeGreedily();
             greedy.add(evaluator.objective().value(placed), optimum);
             rebalanced.add(evaluator.rebalance(placed, REBALANCE_STEPS).after(), optimum);

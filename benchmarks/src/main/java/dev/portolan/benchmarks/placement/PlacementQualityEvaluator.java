@@ -1,20 +1,20 @@
 package dev.portolan.benchmarks.placement;
 
-import dev.portolan.scheduler.loop.batch.BatchOptimizer;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
-import dev.portolan.scheduler.SchedulerProfile;
 import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.SchedulerProfile;
+import dev.portolan.scheduler.loop.batch.BatchOptimizer;
 import dev.portolan.scheduler.rebalance.PlacementObjective;
 import dev.portolan.scheduler.rebalance.Rebalancer;
 
@@ -30,7 +30,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A harness that runs the scheduler and the rebalancer on a {@link SeededFederation}, so that their cost can be compared with the optimum.
+ * A harness that runs the scheduler and the rebalancer on a {@link SeededFederation}, so that their
+ * cost can be compared with the optimum.
  */
 public final class PlacementQualityEvaluator {
     private static final long SEED = 1;
@@ -42,7 +43,8 @@ public final class PlacementQualityEvaluator {
     public PlacementQualityEvaluator(SeededFederation federation) {
         this.federation = federation;
         this.objective =
-                PlacementObjective.of(SchedulerProfile.standard(), federation.view(), federation.requests(), NOW);
+                PlacementObjective.of(
+                        SchedulerProfile.standard(), federation.view(), federation.requests(), NOW);
     }
 
     public PlacementObjective objective() {
@@ -50,9 +52,10 @@ public final class PlacementQualityEvaluator {
     }
 
     /**
- * Places all workloads as one batch, largest first, as the scheduling loop does.
- * @return the replica counts, indexed by workload and cluster
- */
+     * Places all workloads as one batch, largest first, as the scheduling loop does.
+     *
+     * @return the replica counts, indexed by workload and cluster
+     */
     public int[][] placeGreedily() {
         Integer[] order = new Integer[federation.requests().size()];
         Arrays.setAll(order, workload -> workload);
@@ -69,7 +72,8 @@ public final class PlacementQualityEvaluator {
         improved.forEach((workload, plan) ->
                 plan.clusters()
                         .forEach(assignment ->
-                                allocation[workload][tentative.names.indexOf(assignment.cluster())] =
+                                allocation[workload][
+                                                tentative.names.indexOf(assignment.cluster())] =
                                         assignment.replicas()));
         return allocation;
     }
@@ -79,9 +83,7 @@ public final class PlacementQualityEvaluator {
         return workload.request().cpu().value() * workload.replicas();
     }
 
-    /**
- * The plans made so far, and the capacity that they reserve on each cluster.
- */
+    /** The plans made so far, and the capacity that they reserve on each cluster. */
     private final class TentativePlacements implements BatchOptimizer.TentativeSchedule<Integer> {
         private final Scheduler scheduler = Scheduler.standard();
         private final FleetView emptyFleet = federation.view();
@@ -122,21 +124,24 @@ public final class PlacementQualityEvaluator {
         public boolean isCrowded(Plan plan) {
             return plan.clusters().stream()
                     .map(share -> names.indexOf(share.cluster()))
-                    .anyMatch(c -> BatchOptimizer.isCrowded(emptyFleet.members().get(c), reserved[c]));
+                    .anyMatch(c ->
+                            BatchOptimizer.isCrowded(emptyFleet.members().get(c), reserved[c]));
         }
 
         private void adjustReserved(Plan plan, int sign) {
             for (ClusterReplicas assignment : plan.clusters()) {
                 int c = names.indexOf(assignment.cluster());
-                var requested = plan.workload().request().times((long) sign * assignment.replicas());
-                reserved[c] = new ReservedCapacity(reserved[c].pending().plus(requested), reserved[c].total().plus(requested));
+                var requested =
+                        plan.workload().request().times((long) sign * assignment.replicas());
+                reserved[c] =
+                        new ReservedCapacity(
+                                reserved[c].pending().plus(requested),
+                                reserved[c].total().plus(requested));
             }
         }
     }
 
-    /**
- * Runs the rebalancer on an allocation, with no limit on the number of moves.
- */
+    /** Runs the rebalancer on an allocation, with no limit on the number of moves. */
     public RebalanceProposal rebalance(int[][] allocation, long steps) {
         List<PlacementRequest> placed = new ArrayList<>();
         ReservedCapacity[] reserved = new ReservedCapacity[federation.view().members().size()];
@@ -151,7 +156,10 @@ public final class PlacementQualityEvaluator {
                             request.volumes()));
             for (int c = 0; c < reserved.length; c++) {
                 var requested = request.workload().request().times(allocation[w][c]);
-                reserved[c] = new ReservedCapacity(reserved[c].pending().plus(requested), reserved[c].total().plus(requested));
+                reserved[c] =
+                        new ReservedCapacity(
+                                reserved[c].pending().plus(requested),
+                                reserved[c].total().plus(requested));
             }
         }
         FleetView emptyFleet = federation.view();

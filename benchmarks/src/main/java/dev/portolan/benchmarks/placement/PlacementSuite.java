@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The suite {@code portolan bench placement}: decision latency, bulk placement, the scheduling loop, and the gap to the optimum.
+ * The suite {@code portolan bench placement}: decision latency, bulk placement, the scheduling
+ * loop, and the gap to the optimum.
  */
 public final class PlacementSuite implements BenchmarkSuite {
     private static final double GOAL_P50_MICROS = 200;
@@ -33,7 +34,8 @@ public final class PlacementSuite implements BenchmarkSuite {
     public List<ResultRow> run(boolean quick) throws Exception {
         Map<Integer, Statistics> decisions = measureDecisions(quick);
         List<ResultRow> rows = new ArrayList<>();
-        String label = "one decision, 1,000 clusters × 10 node shapes, spread + latency + storage, ";
+        String label =
+                "one decision, 1,000 clusters × 10 node shapes, spread + latency + storage, ";
         rows.add(
                 ResultRow.of(
                         label + "p50",
@@ -49,7 +51,9 @@ public final class PlacementSuite implements BenchmarkSuite {
         rows.add(
                 ResultRow.of(
                         "one decision, 10,000 clusters beside 100, for each cluster",
-                        percentileMicros(decisions, 10_000, 50) / percentileMicros(decisions, 100, 50) / 100,
+                        percentileMicros(decisions, 10_000, 50)
+                                / percentileMicros(decisions, 100, 50)
+                                / 100,
                         "x",
                         new ResultRow.Goal.AtMost(1)));
         rows.add(BulkPlacementBenchmark.measure(quick));
@@ -64,9 +68,7 @@ public final class PlacementSuite implements BenchmarkSuite {
         return Objects.requireNonNull(decisions.get(clusters)).getPercentile(percentile);
     }
 
-    /**
- * Runs {@link DecisionBenchmark}, and returns its latency statistics by number of clusters.
- */
+    /** Runs {@link DecisionBenchmark}, and returns its latency statistics by number of clusters. */
     private static Map<Integer, Statistics> measureDecisions(boolean quick) throws RunnerException {
         var options =
                 new OptionsBuilder()

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The lowest known cost of placing all replicas of a {@link SeededFederation} without violating a constraint. A solver computed it once, and {@code optima.tsv} stores it.
+ * The lowest known cost of placing all replicas of a {@link SeededFederation} without violating a
+ * constraint. A solver computed it once, and {@code optima.tsv} stores it.
+ *
  * @param cost the cost of the best solution found
  * @param bound a proven lower bound; within 0.01 % of the cost if the solver finished
  * @param seconds the solver's running time
  */
 public record RecordedOptimum(long seed, double cost, double bound, double seconds) {
-    /**
- * Loads all recorded optima, in seed order.
- */
+    /** Loads all recorded optima, in seed order. */
     public static List<RecordedOptimum> loadAll() throws IOException {
         try (InputStream in = RecordedOptimum.class.getResourceAsStream("optima.tsv")) {
             byte[] bytes = Objects.requireNonNull(in, "optima.tsv is missing").readAllBytes();

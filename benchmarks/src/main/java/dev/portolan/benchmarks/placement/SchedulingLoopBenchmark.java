@@ -1,6 +1,5 @@
 package dev.portolan.benchmarks.placement;
 
-import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.grpc.GrpcApiServer;
@@ -8,6 +7,7 @@ import dev.portolan.api.grpc.StoreBackedPlacementOperations;
 import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
@@ -18,13 +18,9 @@ import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.control.ControlNode;
 import dev.portolan.control.LocalControlCluster;
 import dev.portolan.control.peer.PeerIdentity;
-import dev.portolan.scheduler.loop.SchedulingLoopDriver;
-import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
-import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
-import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
-import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;
@@ -37,6 +33,10 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.loop.SchedulingLoopDriver;
+import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
+import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 import dev.portolan.scheduler.rebalance.Rebalancer;
 
 import io.vertx.core.Vertx;
@@ -54,30 +54,25 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * End-to-end placement benchmarks through the scheduling loop, the replicated log on disk, and the gRPC API.
+ * End-to-end placement benchmarks through the scheduling loop, the replicated log on disk, and the
+ * gRPC API.
  */
 final class SchedulingLoopBenchmark implements AutoCloseable {
     private static final int CLUSTERS = 100;
     private static final int MANY_CLUSTERS = 1_000;
     private static final Namespace SHOP = new Namespace("shop");
 
-    /**
- * The namespace of unmeasured placements that warm up the JIT.
- */
+    /** The namespace of unmeasured placements that warm up the JIT. */
     private static final Namespace WARM_UP = new Namespace("warm-up");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final int CLUSTER_LOSSES = 7;
 
-    /**
- * Enough garbage collections to clear all weakly reachable objects.
- */
+    /** Enough garbage collections to clear all weakly reachable objects. */
     private static final int GC_RUNS = 4;
 
-    /**
- * The number of objects per transaction.
- */
+    /** The number of objects per transaction. */
     private static final int BATCH_SIZE = 200;
 
     private final InstantSource clock = InstantSource.system();
@@ -175,9 +170,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         return rows;
     }
 
-    /**
- * Measures the heap that the scheduling loop retains in addition to the node's state.
- */
+    /** Measures the heap that the scheduling loop retains in addition to the node's state. */
     static List<ResultRow> measureMemory(boolean quick) throws Exception {
         int workloads = quick ? 5_000 : 20_000;
         List<ResultRow> rows = new ArrayList<>();
@@ -204,8 +197,9 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
     }
 
     /**
- * Creates the workloads, then a policy that selects them all. Returns the placements per second from then on.
- */
+     * Creates the workloads, then a policy that selects them all. Returns the placements per second
+     * from then on.
+     */
     private double placeAll(Namespace namespace, int workloads) {
         for (int from = 0; from < workloads; from += BATCH_SIZE) {
             List<Write> batch = new ArrayList<>();
@@ -233,9 +227,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         return workloads / ((System.nanoTime() - startNanos) / 1e9);
     }
 
-    /**
- * Removes several member clusters in sequence, and returns the median failover time.
- */
+    /** Removes several member clusters in sequence, and returns the median failover time. */
     private double medianFailoverSeconds() {
         return IntStream.range(0, CLUSTER_LOSSES)
                 .mapToDouble(i -> failoverSeconds())
@@ -245,9 +237,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /**
- * Deletes the busiest member cluster, and returns the time until no placement uses it.
- */
+    /** Deletes the busiest member cluster, and returns the time until no placement uses it. */
     private double failoverSeconds() {
         Map<String, Long> placementsByCluster = new TreeMap<>();
         placements()
@@ -256,9 +246,13 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
                                 .spec()
                                 .clusters()
                                 .forEach(share ->
-                                        placementsByCluster.merge(share.cluster().value(), 1L, Long::sum)));
+                                        placementsByCluster.merge(
+                                                share.cluster().value(), 1L, Long::sum)));
         String busiest =
-                placementsByCluster.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow().getKey();
+                placementsByCluster.entrySet().stream()
+                        .max(Map.Entry.comparingByValue())
+                        .orElseThrow()
+                        .getKey();
         MemberClusterFixture lost =
                 members.stream()
                         .filter(member -> member.build().name().value().equals(busiest))
@@ -269,7 +263,8 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         write(
                 List.of(
                         Write.delete(
-                                key, store().get(key, ReadConsistency.LOCAL).orElseThrow().revision())));
+                                key,
+                                store().get(key, ReadConsistency.LOCAL).orElseThrow().revision())));
         await(
                 "all workloads to leave " + busiest,
                 () ->
@@ -290,7 +285,9 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
                         ServingEndpoint.of("127.0.0.1", 0, authority)
                                 .withTokens(
                                         new BearerTokens(
-                                                Map.of("bench", UserIdentity.administrator("bench")))),
+                                                Map.of(
+                                                        "bench",
+                                                        UserIdentity.administrator("bench")))),
                         node.store(),
                         new StoreBackedPlacementOperations(
                                 node.store(),
@@ -338,9 +335,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         }
     }
 
-    /**
- * Stops the scheduling loops, and returns the number of bytes that this frees.
- */
+    /** Stops the scheduling loops, and returns the number of bytes that this frees. */
     private long stopLoopsAndMeasureHeap() {
         long heapBefore = usedHeapBytes();
         drivers.forEach(SchedulingLoopDriver::close);
@@ -348,9 +343,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         return heapBefore - usedHeapBytes();
     }
 
-    /**
- * Returns the heap in use after garbage collection.
- */
+    /** Returns the heap in use after garbage collection. */
     private static long usedHeapBytes() {
         for (int i = 0; i < GC_RUNS; i++) {
             System.gc();
@@ -377,7 +370,8 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("timed out after one minute waiting for " + description);
+                throw new IllegalStateException(
+                        "timed out after one minute waiting for " + description);
             }
             LockSupport.parkNanos(20_000_000);
         }

@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks.placement;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -17,25 +17,24 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * A small placement problem, generated from a seed, in which workloads compete for the best clusters. It has 3 to 12 clusters on a two-dimensional latency map, and 5 to 40 workloads that request 30 % to 85 % of all cores.
+ * A small placement problem, generated from a seed, in which workloads compete for the best
+ * clusters. It has 3 to 12 clusters on a two-dimensional latency map, and 5 to 40 workloads that
+ * request 30 % to 85 % of all cores.
  */
 public final class SeededFederation {
     private static final int NODE_CORES = 16;
     private static final int NODE_GIBIBYTES = 64;
 
     /**
- * One workload in ten is pinned to the primary cluster of its volumes. These come first in the list.
- */
+     * One workload in ten is pinned to the primary cluster of its volumes. These come first in the
+     * list.
+     */
     private static final int STATEFUL_ONE_IN = 10;
 
-    /**
- * The side of the square latency map.
- */
+    /** The side of the square latency map. */
     private static final double MAP_WIDTH_MILLIS = 150;
 
-    /**
- * The default score weights of a policy.
- */
+    /** The default score weights of a policy. */
     private static final double CAPACITY_WEIGHT = 1;
 
     private static final double LATENCY_WEIGHT = 2;
@@ -47,10 +46,11 @@ public final class SeededFederation {
     private final List<Spread> spreads = new ArrayList<>();
 
     /**
- * The required division of a workload.
- * @param count the number of clusters, whose replica counts differ by at most one
- * @param distinctRegions true if the clusters must be in different regions
- */
+     * The required division of a workload.
+     *
+     * @param count the number of clusters, whose replica counts differ by at most one
+     * @param distinctRegions true if the clusters must be in different regions
+     */
     public record Spread(int count, boolean distinctRegions) {}
 
     private record Point(double x, double y) {
@@ -79,16 +79,18 @@ public final class SeededFederation {
     }
 
     /**
- * Generates the problem for a seed.
- * @param stabilityWeight the score weight that penalizes moves; 0 makes them free
- */
+     * Generates the problem for a seed.
+     *
+     * @param stabilityWeight the score weight that penalizes moves; 0 makes them free
+     */
     public static SeededFederation of(long seed, double stabilityWeight) {
         return new SeededFederation(new SplittableRandom(seed), stabilityWeight);
     }
 
     /**
- * Generates a workload. Without volumes, it is equally likely to be packed into one cluster, divided over two or three clusters, or spread over regions.
- */
+     * Generates a workload. Without volumes, it is equally likely to be packed into one cluster,
+     * divided over two or three clusters, or spread over regions.
+     */
     private PlacementRequest request(
             int number, boolean hasVolumes, int clusters, int regions, RandomGenerator random) {
         PolicyFixture policy = aPolicy("p" + number);
@@ -107,7 +109,9 @@ public final class SeededFederation {
                     .withSpread("region", count, count, 0)
                     .withSpread("cluster", 1, 1, 0);
         } else {
-            policy.dividing(ReplicaRule.Division.Even).withMinClusters(count).withMaxClusters(count);
+            policy.dividing(ReplicaRule.Division.Even)
+                    .withMinClusters(count)
+                    .withMaxClusters(count);
         }
         policy.withScoreWeights(CAPACITY_WEIGHT, LATENCY_WEIGHT, STORAGE_WEIGHT, stabilityWeight)
                 .withClientsAt(name(random.nextInt(clusters)), 70)
@@ -166,23 +170,17 @@ public final class SeededFederation {
         return "c%02d".formatted(cluster);
     }
 
-    /**
- * Returns the clusters, with nothing placed on them.
- */
+    /** Returns the clusters, with nothing placed on them. */
     public FleetView view() {
         return view;
     }
 
-    /**
- * Returns the workloads in order of arrival.
- */
+    /** Returns the workloads in order of arrival. */
     public List<PlacementRequest> requests() {
         return List.copyOf(requests);
     }
 
-    /**
- * Returns the division of each workload, in the order of {@link #requests()}.
- */
+    /** Returns the division of each workload, in the order of {@link #requests()}. */
     public List<Spread> spreads() {
         return List.copyOf(spreads);
     }

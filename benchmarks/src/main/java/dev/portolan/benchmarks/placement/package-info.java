@@ -1,5 +1,6 @@
 /**
- * Benchmarks of the scheduler: decision latency, commit throughput, memory, and placement quality against a solver's optimum.
+ * Benchmarks of the scheduler: decision latency, commit throughput, memory, and placement quality
+ * against a solver's optimum.
  */
 @NullMarked
 package dev.portolan.benchmarks.placement;

@@ -32,7 +32,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * The suite {@code portolan bench volumes}: full and incremental volume replication from disk to disk over loopback.
+ * The suite {@code portolan bench volumes}: full and incremental volume replication from disk to
+ * disk over loopback.
  */
 public final class VolumesSuite implements BenchmarkSuite {
     private static final GroupName GROUP = new GroupName(new Namespace("bench"), "db", "data");
@@ -116,17 +117,22 @@ public final class VolumesSuite implements BenchmarkSuite {
     }
 
     /**
- * The measurements of replicating one generation.
- * @param frozenSeconds the time during which writes to the volume must pause
- * @param snapshotSeconds the time until the snapshot is durable, including that pause
- * @param transferSeconds the time from then until the replica is durable and acknowledged
- */
+     * The measurements of replicating one generation.
+     *
+     * @param frozenSeconds the time during which writes to the volume must pause
+     * @param snapshotSeconds the time until the snapshot is durable, including that pause
+     * @param transferSeconds the time from then until the replica is durable and acknowledged
+     */
     private record CopyResult(
-            double frozenSeconds, double snapshotSeconds, double transferSeconds, GenerationSender.TransferStats transfer) {}
+            double frozenSeconds,
+            double snapshotSeconds,
+            double transferSeconds,
+            GenerationSender.TransferStats transfer) {}
 
     /**
- * A source volume with its generation store, and a receiver with its own store on the same disk.
- */
+     * A source volume with its generation store, and a receiver with its own store on the same
+     * disk.
+     */
     private record ReplicationPair(
             ScratchDirectory directory,
             Path volume,
@@ -159,7 +165,8 @@ public final class VolumesSuite implements BenchmarkSuite {
         CopyResult replicate(long number) throws IOException {
             GenerationId id = new GenerationId(EPOCH, new Generation(number));
             long start = System.nanoTime();
-            try (StagedGeneration staged = source.stageSnapshot(id, Instant.EPOCH, Map.of("data", volume));
+            try (StagedGeneration staged =
+                            source.stageSnapshot(id, Instant.EPOCH, Map.of("data", volume));
                     Socket socket =
                             new Socket(listener.getInetAddress(), listener.getLocalPort())) {
                 final double frozenSeconds = secondsSince(start);
@@ -170,7 +177,8 @@ public final class VolumesSuite implements BenchmarkSuite {
                 GenerationSender.TransferStats transfer =
                         new GenerationSender(new ClusterName("fra"), Optional.empty())
                                 .send(socket, source, staged.manifest(), EPOCH);
-                return new CopyResult(frozenSeconds, snapshotSeconds, secondsSince(transferStart), transfer);
+                return new CopyResult(
+                        frozenSeconds, snapshotSeconds, secondsSince(transferStart), transfer);
             }
         }
 
@@ -185,9 +193,7 @@ public final class VolumesSuite implements BenchmarkSuite {
         }
     }
 
-    /**
- * Writes files of random bytes, 100 per directory.
- */
+    /** Writes files of random bytes, 100 per directory. */
     private static void fill(Path volume, int files, int fileBytes) throws IOException {
         Random random = new Random(1);
         byte[] chunk = new byte[Math.min(fileBytes, MEBIBYTE)];
@@ -203,9 +209,10 @@ public final class VolumesSuite implements BenchmarkSuite {
     }
 
     /**
- * Overwrites every hundredth page of each file, from a random offset.
- * @return the number of bytes changed
- */
+     * Overwrites every hundredth page of each file, from a random offset.
+     *
+     * @return the number of bytes changed
+     */
     private static long changeOnePercent(Path volume) throws IOException {
         Random random = new Random(2);
         byte[] page = new byte[PAGE_BYTES];

@@ -1,6 +1,4 @@
-/**
- * Benchmarks of volume replication: throughput, snapshot time and bytes transferred.
- */
+/** Benchmarks of volume replication: throughput, snapshot time and bytes transferred. */
 @NullMarked
 package dev.portolan.benchmarks.volumes;
 

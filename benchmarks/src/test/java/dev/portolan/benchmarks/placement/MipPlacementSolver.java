@@ -7,17 +7,19 @@ import com.google.ortools.linearsolver.MPSolverParameters;
 import com.google.ortools.linearsolver.MPVariable;
 
 import dev.portolan.model.rebalance.ObjectiveValue;
-import dev.portolan.scheduler.rebalance.WorkloadDemand;
-import dev.portolan.scheduler.rebalance.PlacementObjective;
 import dev.portolan.scheduler.rebalance.ClusterSupply;
+import dev.portolan.scheduler.rebalance.PlacementObjective;
+import dev.portolan.scheduler.rebalance.WorkloadDemand;
 
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * A mixed-integer program for the cheapest feasible placement of a {@link SeededFederation}.
- * 
- * <p>An even division yields shares of two sizes. Binary variables say whether a cluster gets a workload's larger share, its smaller share, or none. The quadratic utilization cost is approximated from below by tangents, so the lower bound also holds for the true cost.
+ *
+ * <p>An even division yields shares of two sizes. Binary variables say whether a cluster gets a
+ * workload's larger share, its smaller share, or none. The quadratic utilization cost is
+ * approximated from below by tangents, so the lower bound also holds for the true cost.
  */
 final class MipPlacementSolver {
     private static final int TANGENTS = 60;
@@ -30,10 +32,11 @@ final class MipPlacementSolver {
     private final MPVariable[][] getsSmallerShare;
 
     /**
- * The solver's result.
- * @param value the true objective value of the best solution
- * @param bound a proven lower bound on the cost
- */
+     * The solver's result.
+     *
+     * @param value the true objective value of the best solution
+     * @param bound a proven lower bound on the cost
+     */
     record Solution(ObjectiveValue value, double bound) {}
 
     private MipPlacementSolver(SeededFederation federation, PlacementObjective objective) {
@@ -41,13 +44,13 @@ final class MipPlacementSolver {
         this.federation = federation;
         this.objective = objective;
         this.solver = MPSolver.createSolver("SCIP");
-        this.getsLargerShare = new MPVariable[objective.demands().size()][objective.supply().clusterCount()];
-        this.getsSmallerShare = new MPVariable[getsLargerShare.length][objective.supply().clusterCount()];
+        this.getsLargerShare =
+                new MPVariable[objective.demands().size()][objective.supply().clusterCount()];
+        this.getsSmallerShare =
+                new MPVariable[getsLargerShare.length][objective.supply().clusterCount()];
     }
 
-    /**
- * Solves the problem. Returns empty if it is infeasible or no solution was found in time.
- */
+    /** Solves the problem. Returns empty if it is infeasible or no solution was found in time. */
     static Optional<Solution> solve(
             SeededFederation federation, PlacementObjective objective, Duration timeLimit) {
         MipPlacementSolver solver = new MipPlacementSolver(federation, objective);
@@ -80,7 +83,8 @@ final class MipPlacementSolver {
                         (int)
                                 Math.round(
                                         getsLargerShare[w][c].solutionValue() * largerShare(w)
-                                                + getsSmallerShare[w][c].solutionValue() * smallerShare(w));
+                                                + getsSmallerShare[w][c].solutionValue()
+                                                        * smallerShare(w));
             }
         }
         return Optional.of(new Solution(objective.value(shares), solver.objective().bestBound()));
@@ -96,14 +100,16 @@ final class MipPlacementSolver {
     }
 
     /**
- * Requires the right number of larger and smaller shares, with at most one per cluster or, if the policy says so, per region.
- */
+     * Requires the right number of larger and smaller shares, with at most one per cluster or, if
+     * the policy says so, per region.
+     */
     private void addDivisionConstraints(int workload) {
         WorkloadDemand demand = objective.demands().get(workload);
         SeededFederation.Spread spread = federation.spreads().get(workload);
         int remainder = demand.replicas() % spread.count();
         MPConstraint largerCount = solver.makeConstraint(remainder, remainder);
-        MPConstraint smallerCount = solver.makeConstraint(spread.count() - remainder, spread.count() - remainder);
+        MPConstraint smallerCount =
+                solver.makeConstraint(spread.count() - remainder, spread.count() - remainder);
         for (int c = 0; c < getsLargerShare[workload].length; c++) {
             getsLargerShare[workload][c] = addShareVariable(workload, c, largerShare(workload));
             getsSmallerShare[workload][c] = addShareVariable(workload, c, smallerShare(workload));
@@ -144,11 +150,17 @@ final class MipPlacementSolver {
             utilizationBound.setCoefficient(utilization, r < 2 ? -1 : 0);
             for (int w = 0; w < getsLargerShare.length; w++) {
                 double perReplica = supply.podRequest(objective.demands().get(w))[r];
-                capacity.setCoefficient(getsLargerShare[w][cluster], largerShare(w) * perReplica / offered[r]);
-                capacity.setCoefficient(getsSmallerShare[w][cluster], smallerShare(w) * perReplica / offered[r]);
+                capacity.setCoefficient(
+                        getsLargerShare[w][cluster], largerShare(w) * perReplica / offered[r]);
+                capacity.setCoefficient(
+                        getsSmallerShare[w][cluster], smallerShare(w) * perReplica / offered[r]);
                 if (r < 2) {
-                    utilizationBound.setCoefficient(getsLargerShare[w][cluster], largerShare(w) * perReplica / allocatable[r]);
-                    utilizationBound.setCoefficient(getsSmallerShare[w][cluster], smallerShare(w) * perReplica / allocatable[r]);
+                    utilizationBound.setCoefficient(
+                            getsLargerShare[w][cluster],
+                            largerShare(w) * perReplica / allocatable[r]);
+                    utilizationBound.setCoefficient(
+                            getsSmallerShare[w][cluster],
+                            smallerShare(w) * perReplica / allocatable[r]);
                 }
             }
         }
@@ -157,7 +169,9 @@ final class MipPlacementSolver {
         for (int i = 1; i <= TANGENTS; i++) {
             double tangentPoint = (double) i / TANGENTS;
             double slope = supply.slope(cluster);
-            MPConstraint tangent = solver.makeConstraint(-slope * tangentPoint * tangentPoint / 2, MPSolver.infinity());
+            MPConstraint tangent =
+                    solver.makeConstraint(
+                            -slope * tangentPoint * tangentPoint / 2, MPSolver.infinity());
             tangent.setCoefficient(utilizationCost, 1);
             tangent.setCoefficient(utilization, -slope * tangentPoint);
         }

@@ -16,8 +16,7 @@ class OptimaTest {
     private static final long REBALANCE_STEPS = 100_000;
 
     @Test
-    void solverReproducesRecordedOptimaAndRebalancerNeverBeatsTheirBound()
-            throws IOException {
+    void solverReproducesRecordedOptimaAndRebalancerNeverBeatsTheirBound() throws IOException {
         List<RecordedOptimum> easiest =
                 RecordedOptimum.loadAll().stream()
                         .sorted(Comparator.comparingDouble(RecordedOptimum::seconds))
@@ -30,10 +29,12 @@ class OptimaTest {
             PlacementQualityEvaluator evaluator = new PlacementQualityEvaluator(federation);
 
             MipPlacementSolver.Solution solution =
-                    MipPlacementSolver.solve(federation, evaluator.objective(), Duration.ofSeconds(60))
+                    MipPlacementSolver.solve(
+                                    federation, evaluator.objective(), Duration.ofSeconds(60))
                             .orElseThrow(() -> new AssertionError(seed + " has no solution"));
             ObjectiveValue solved = solution.value();
-            ObjectiveValue rebalanced = evaluator.rebalance(evaluator.placeGreedily(), REBALANCE_STEPS).after();
+            ObjectiveValue rebalanced =
+                    evaluator.rebalance(evaluator.placeGreedily(), REBALANCE_STEPS).after();
 
             assertThat(solved.unplaced() + solved.violations()).as(seed).isZero();
             assertThat(solved.cost())

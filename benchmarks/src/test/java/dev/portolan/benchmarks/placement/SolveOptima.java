@@ -19,7 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A tool that solves the seeds missing from {@code optima.tsv}. It runs only when selected by name, takes a minute per hard seed, and can be interrupted and resumed. Seeds without a solution are omitted.
+ * A tool that solves the seeds missing from {@code optima.tsv}. It runs only when selected by name,
+ * takes a minute per hard seed, and can be interrupted and resumed. Seeds without a solution are
+ * omitted.
  */
 class SolveOptima {
     private static final Path FILE =
@@ -43,7 +45,8 @@ class SolveOptima {
             if (!linesBySeed.containsKey(seed)) {
                 solve(seed).ifPresent(line -> linesBySeed.put(line.seed(), line.text()));
                 Files.write(
-                        FILE, Stream.concat(comments.stream(), linesBySeed.values().stream()).toList());
+                        FILE,
+                        Stream.concat(comments.stream(), linesBySeed.values().stream()).toList());
             }
         }
     }
@@ -54,7 +57,8 @@ class SolveOptima {
         SeededFederation federation = SeededFederation.of(seed, 0);
         PlacementQualityEvaluator evaluator = new PlacementQualityEvaluator(federation);
         long startNanos = System.nanoTime();
-        Optional<MipPlacementSolver.Solution> solution = MipPlacementSolver.solve(federation, evaluator.objective(), TIME_LIMIT);
+        Optional<MipPlacementSolver.Solution> solution =
+                MipPlacementSolver.solve(federation, evaluator.objective(), TIME_LIMIT);
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         return solution.map(found -> {
             ObjectiveValue value = found.value();

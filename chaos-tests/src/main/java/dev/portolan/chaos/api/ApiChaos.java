@@ -40,7 +40,8 @@ public final class ApiChaos implements Callable<Integer> {
     @Option(
             names = "--inputs",
             description =
-                    "Total number of inputs. Seeds count from 1 and run 250,000 each (default: ${DEFAULT-VALUE}).")
+                    "Total number of inputs. Seeds count from 1 and run 250,000 each (default:"
+                            + " ${DEFAULT-VALUE}).")
     private long inputs = 1_000_000;
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("api.tsv");
@@ -48,7 +49,9 @@ public final class ApiChaos implements Callable<Integer> {
     @Option(names = "--replay", description = "Only run the input in this file.")
     private @Nullable Path replay;
 
-    @Option(names = "--folder", description = "The directory for the corpus, logs and failing inputs.")
+    @Option(
+            names = "--folder",
+            description = "The directory for the corpus, logs and failing inputs.")
     private Path directory = Path.of("chaos-tests", "target", "chaos", "api");
 
     private ApiChaos() {}
@@ -72,9 +75,7 @@ public final class ApiChaos implements Callable<Integer> {
         return 0;
     }
 
-/**
- * Fuzzes with one seed, records the result, and returns true if there was no finding.
- */
+    /** Fuzzes with one seed, records the result, and returns true if there was no finding. */
     private boolean runSeed(long seed, FuzzResults file, String commit)
             throws IOException, InterruptedException {
         long plannedRuns = Math.min(INPUTS_PER_SEED, inputs - (seed - 1) * INPUTS_PER_SEED);
@@ -105,8 +106,9 @@ public final class ApiChaos implements Callable<Integer> {
     }
 
     /**
- * Adds random inputs to the corpus. Jazzer lengthens its inputs slowly, and short ones do not reach deeply nested fields.
- */
+     * Adds random inputs to the corpus. Jazzer lengthens its inputs slowly, and short ones do not
+     * reach deeply nested fields.
+     */
     private void addRandomInputs(long seed) throws IOException {
         var random = new Random(seed);
         byte[] input = new byte[128];

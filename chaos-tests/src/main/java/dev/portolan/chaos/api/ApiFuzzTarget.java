@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.InProcessApi;
 import dev.portolan.api.kube.KubernetesApi;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.FailureStatus;
 import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.kube.verb.RequestBodyParser;
@@ -29,7 +29,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Jazzer's entry point, which runs the real request handling over an in-memory store. Every input starts from the same objects, so that it can be replayed alone. Not thread-safe.
+ * Jazzer's entry point, which runs the real request handling over an in-memory store. Every input
+ * starts from the same objects, so that it can be replayed alone. Not thread-safe.
  */
 public final class ApiFuzzTarget {
     private static final int MAX_REQUESTS = 3;
@@ -40,8 +41,9 @@ public final class ApiFuzzTarget {
     private final KubernetesApi api;
 
     /**
- * A kind under test, the object that requests are derived from, and the stored objects to restore after each input.
- */
+     * A kind under test, the object that requests are derived from, and the stored objects to
+     * restore after each input.
+     */
     private record FuzzedKind(ServedKind kind, ObjectNode sample, List<StoredObject> baseline) {}
 
     private ApiFuzzTarget() {
@@ -76,14 +78,18 @@ public final class ApiFuzzTarget {
                 api.handle(
                         RequestGenerator.wellFormed(
                                 kind, "POST", RequestGenerator.JSON, ResponseJson.toBytes(sample)));
-        if (providedSample.isObject() && created instanceof ApiResponse.Buffered buffered && buffered.code() != 201) {
+        if (providedSample.isObject()
+                && created instanceof ApiResponse.Buffered buffered
+                && buffered.code() != 201) {
             throw new IllegalStateException(
-                    "the API rejected a sample: " + new String(buffered.body(), StandardCharsets.UTF_8));
+                    "the API rejected a sample: "
+                            + new String(buffered.body(), StandardCharsets.UTF_8));
         }
         // Kinds with a sample are chosen four times as often.
         targets.addAll(
                 Collections.nCopies(
-                        providedSample.isObject() ? 4 : 1, new FuzzedKind(kind, sample, listStored(kind))));
+                        providedSample.isObject() ? 4 : 1,
+                        new FuzzedKind(kind, sample, listStored(kind))));
     }
 
     private void run(FuzzChoices choices) {
@@ -116,7 +122,8 @@ public final class ApiFuzzTarget {
                 || request.parameter("dryRun").isPresent()) {
             throw finding("an unexpected store change with status " + code, request);
         }
-        if (send(RequestGenerator.wellFormed(kind, "GET", RequestGenerator.TABLE, new byte[0])) != 200) {
+        if (send(RequestGenerator.wellFormed(kind, "GET", RequestGenerator.TABLE, new byte[0]))
+                != 200) {
             throw finding("a failed list request", request);
         }
     }

@@ -4,7 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * A fuzzer input, read as a series of choices. Once the input is exhausted, every choice returns its first option.
+ * A fuzzer input, read as a series of choices. Once the input is exhausted, every choice returns
+ * its first option.
  */
 final class FuzzChoices {
     private static final List<String> WORDS =

@@ -82,9 +82,7 @@ final class ObjectMutator {
         }
     }
 
-    /**
- * Returns a JSON pointer that usually resolves within the value.
- */
+    /** Returns a JSON pointer that usually resolves within the value. */
     String pointer(JsonNode value) {
         if (value.isEmpty() || choices.oneIn(5)) {
             return choices.oneIn(3) ? "/" + choices.text() : "";
@@ -114,7 +112,8 @@ final class ObjectMutator {
             mutate(schema, object);
             return object;
         }
-        if (value instanceof ArrayNode array && schema.resolved() instanceof Schema.ArraySchema list) {
+        if (value instanceof ArrayNode array
+                && schema.resolved() instanceof Schema.ArraySchema list) {
             int index = choices.nextInt(array.size() + 1);
             if (index == array.size()) {
                 return array.insert(choices.nextInt(index + 1), generate(list.items()));

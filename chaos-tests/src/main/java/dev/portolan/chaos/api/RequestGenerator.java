@@ -55,7 +55,8 @@ final class RequestGenerator {
     }
 
     ApiRequest next() {
-        String object = choices.pick(List.of("/a", "/a", "/a", "/a", "/a", "/a/status", "/a/scale"));
+        String object =
+                choices.pick(List.of("/a", "/a", "/a", "/a", "/a", "/a/status", "/a/scale"));
         return switch (choices.nextInt(11)) {
             case 0 -> request("GET", choices.oneIn(4) ? object : "", JSON, new byte[0]);
             case 1 -> request("POST", "", JSON, body("b"));
@@ -69,11 +70,17 @@ final class RequestGenerator {
                             "DELETE",
                             choices.oneIn(2) ? object : "",
                             JSON,
-                            choices.oneIn(2) ? ResponseJson.toBytes(mutator.anyValue()) : new byte[0]);
+                            choices.oneIn(2)
+                                    ? ResponseJson.toBytes(mutator.anyValue())
+                                    : new byte[0]);
             case 8 -> request("POST", "", "application/yaml", yaml());
             case 9 -> request("POST", "", ProtobufBody.MEDIA_TYPE, protobuf());
             default ->
-                    request("PATCH", "/" + choices.text(), "application/apply-patch+yaml", body(""));
+                    request(
+                            "PATCH",
+                            "/" + choices.text(),
+                            "application/apply-patch+yaml",
+                            body(""));
         };
     }
 
@@ -134,7 +141,8 @@ final class RequestGenerator {
             patch.addObject()
                     .put(
                             "op",
-                            choices.pick(List.of("add", "remove", "replace", "move", "copy", "test")))
+                            choices.pick(
+                                    List.of("add", "remove", "replace", "move", "copy", "test")))
                     .put("path", mutator.pointer(sample))
                     .put("from", mutator.pointer(sample))
                     .set("value", mutator.anyValue());
@@ -160,7 +168,8 @@ final class RequestGenerator {
             case 1 ->
                     field(
                             number,
-                            UnknownFieldSet.Field.newBuilder().addVarint(1L << choices.nextInt(64)));
+                            UnknownFieldSet.Field.newBuilder()
+                                    .addVarint(1L << choices.nextInt(64)));
             case 2 -> message().concat(message());
             default -> field(number, message());
         };

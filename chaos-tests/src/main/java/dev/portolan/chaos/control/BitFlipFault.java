@@ -13,7 +13,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A fault that flips bits in a follower's files while the follower is down. On restart, the node must either recover the damaged data from its peers, or refuse to start and log the cause. A node that refuses is replaced.
+ * A fault that flips bits in a follower's files while the follower is down. On restart, the node
+ * must either recover the damaged data from its peers, or refuse to start and log the cause. A node
+ * that refuses is replaced.
  */
 final class BitFlipFault {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -31,7 +33,8 @@ final class BitFlipFault {
 
     void inject(int node) throws IOException, InterruptedException {
         if (random.nextBoolean()) {
-            try (LineProtocolClient client = new LineProtocolClient(cluster.clientAddress(node), TIMEOUT)) {
+            try (LineProtocolClient client =
+                    new LineProtocolClient(cluster.clientAddress(node), TIMEOUT)) {
                 client.call("compact");
             }
             Thread.sleep(SNAPSHOT_WAIT);
@@ -53,8 +56,9 @@ final class BitFlipFault {
     }
 
     /**
- * Picks a kind of file first and then a file of that kind, so that small metadata files are hit as often as journal segments.
- */
+     * Picks a kind of file first and then a file of that kind, so that small metadata files are hit
+     * as often as journal segments.
+     */
     private Path randomFile(int node) throws IOException {
         Map<String, List<Path>> byKind = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(cluster.dataDirectory(node))) {
@@ -98,8 +102,8 @@ final class BitFlipFault {
     }
 
     /**
- * Returns the file's length without trailing zeros, because journal segments are preallocated.
- */
+     * Returns the file's length without trailing zeros, because journal segments are preallocated.
+     */
     private static long usedBytes(RandomAccessFile file) throws IOException {
         byte[] block = new byte[64 * 1024];
         for (long end = file.length(); end > 0; end -= block.length) {

@@ -14,9 +14,7 @@ final class BulkWriter implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TOTAL_TIMEOUT = Duration.ofMinutes(5);
 
-    /**
- * Finds the client address of the leader, which handles large writes best.
- */
+    /** Finds the client address of the leader, which handles large writes best. */
     interface LeaderLocator {
         ChaosNetwork.Address find() throws InterruptedException;
     }
@@ -26,16 +24,17 @@ final class BulkWriter implements AutoCloseable {
     private @Nullable LineProtocolClient connection;
 
     /**
- * Creates a writer that connects on first use.
- * @param leaderLocator called again after each failed write
- */
+     * Creates a writer that connects on first use.
+     *
+     * @param leaderLocator called again after each failed write
+     */
     BulkWriter(LeaderLocator leaderLocator) {
         this.leaderLocator = leaderLocator;
     }
 
     /**
- * Writes until at least {@code bytes} are acknowledged, then resets the keys to small values.
- */
+     * Writes until at least {@code bytes} are acknowledged, then resets the keys to small values.
+     */
     void write(long bytes) throws IOException, InterruptedException {
         for (int key = 0; key < KEYS; key++) {
             writeWithRetry("create", key, "small");
@@ -56,7 +55,8 @@ final class BulkWriter implements AutoCloseable {
         }
     }
 
-    private void writeWithRetry(String command, int key, String value) throws IOException, InterruptedException {
+    private void writeWithRetry(String command, int key, String value)
+            throws IOException, InterruptedException {
         String lastResponse = "the deadline passed before the first attempt";
         while (System.nanoTime() < deadlineNanos) {
             try {
@@ -73,6 +73,7 @@ final class BulkWriter implements AutoCloseable {
             close();
             Thread.sleep(100);
         }
-        throw new ClusterStuckException("a large write did not succeed in time; last response: " + lastResponse);
+        throw new ClusterStuckException(
+                "a large write did not succeed in time; last response: " + lastResponse);
     }
 }

@@ -22,24 +22,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A control cluster of real processes whose disks and network the test controls. Nodes are numbered from 1: three bootstrap the cluster, and a fourth can join. All files are under one directory.
- * 
+ * A control cluster of real processes whose disks and network the test controls. Nodes are numbered
+ * from 1: three bootstrap the cluster, and a fourth can join. All files are under one directory.
+ *
  * <p>Not thread-safe, except for {@link #randomClientAddress}.
  */
 final class ChaosCluster implements AutoCloseable {
     static final List<Integer> INITIAL_NODES = List.of(1, 2, 3);
 
-    /**
- * All node numbers, including the spare that can join later.
- */
+    /** All node numbers, including the spare that can join later. */
     static final List<Integer> ALL_NODES = List.of(1, 2, 3, 4);
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STATE_READ_TIMEOUT = Duration.ofMinutes(1);
 
-    /**
- * The value of a key on one node, and the revision that wrote it.
- */
+    /** The value of a key on one node, and the revision that wrote it. */
     record StoredValue(long revision, String value) {}
 
     private final Path rootDirectory;
@@ -49,17 +46,20 @@ final class ChaosCluster implements AutoCloseable {
     private final Set<Integer> joining = new HashSet<>();
     private final ChaosNetwork network;
 
-    /**
- * The current membership. The list is immutable, because client threads read it.
- */
+    /** The current membership. The list is immutable, because client threads read it. */
     private volatile List<Integer> nodes = INITIAL_NODES;
 
     /**
- * Prepares the nodes without starting them.
- * @param network closed together with the cluster
- * @param library the fault injection library, or empty for ordinary disks
- */
-    ChaosCluster(Path rootDirectory, LogEngine engine, ChaosNetwork network, Optional<PreloadLibrary> library)
+     * Prepares the nodes without starting them.
+     *
+     * @param network closed together with the cluster
+     * @param library the fault injection library, or empty for ordinary disks
+     */
+    ChaosCluster(
+            Path rootDirectory,
+            LogEngine engine,
+            ChaosNetwork network,
+            Optional<PreloadLibrary> library)
             throws IOException {
         this.rootDirectory = rootDirectory;
         this.engine = engine;
@@ -69,7 +69,10 @@ final class ChaosCluster implements AutoCloseable {
             Map<String, String> environment = Map.of();
             if (library.isPresent()) {
                 FaultyDisk disk =
-                        FaultyDisk.create(library.get(), dataDirectory(node), rootDirectory.resolve("side-" + node));
+                        FaultyDisk.create(
+                                library.get(),
+                                dataDirectory(node),
+                                rootDirectory.resolve("side-" + node));
                 disks.put(node, disk);
                 environment = disk.environment();
             }
@@ -86,9 +89,7 @@ final class ChaosCluster implements AutoCloseable {
         return engine;
     }
 
-    /**
- * Returns the current membership as the test tracks it.
- */
+    /** Returns the current membership as the test tracks it. */
     List<Integer> nodes() {
         return nodes;
     }
@@ -102,9 +103,7 @@ final class ChaosCluster implements AutoCloseable {
                         .toList();
     }
 
-    /**
- * Returns the client address of a random node in the current membership. Thread-safe.
- */
+    /** Returns the client address of a random node in the current membership. Thread-safe. */
     ChaosNetwork.Address randomClientAddress(RandomGenerator random) {
         List<Integer> current = nodes;
         return clientAddress(current.get(random.nextInt(current.size())));
@@ -156,25 +155,21 @@ final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    /**
- * Deletes a node's data without changing the membership. The node must not be running.
- */
+    /** Deletes a node's data without changing the membership. The node must not be running. */
     void wipe(int node) throws IOException {
         Files.createDirectories(dataDirectory(node));
         DirectoryTrees.clear(dataDirectory(node));
     }
 
-    /**
- * Wipes a node and makes its later starts wait to be added to the cluster.
- */
+    /** Wipes a node and makes its later starts wait to be added to the cluster. */
     void prepareToJoin(int node) throws IOException {
         wipe(node);
         joining.add(node);
     }
 
     /**
- * Returns the revision and checksum of a node's state, or empty if the node does not respond.
- */
+     * Returns the revision and checksum of a node's state, or empty if the node does not respond.
+     */
     Optional<String> status(int node) {
         return tryCall(node, "status", STATE_READ_TIMEOUT);
     }
@@ -187,9 +182,7 @@ final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the candidate that claims leadership in the highest term, if any does.
- */
+    /** Returns the candidate that claims leadership in the highest term, if any does. */
     OptionalInt leader(List<Integer> candidates) {
         int leader = 0;
         long highestTerm = 0;
@@ -203,9 +196,7 @@ final class ChaosCluster implements AutoCloseable {
         return highestTerm == 0 ? OptionalInt.empty() : OptionalInt.of(leader);
     }
 
-    /**
- * Waits until one of the candidates claims leadership, and returns it.
- */
+    /** Waits until one of the candidates claims leadership, and returns it. */
     int awaitLeader(List<Integer> candidates, Duration timeout) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() < deadlineNanos) {
@@ -215,21 +206,26 @@ final class ChaosCluster implements AutoCloseable {
             }
             Thread.sleep(50);
         }
-        throw new ClusterStuckException("none of the nodes " + candidates + " became leader within " + timeout);
+        throw new ClusterStuckException(
+                "none of the nodes " + candidates + " became leader within " + timeout);
     }
 
-    /**
- * Waits until a node has applied every acknowledged write.
- */
+    /** Waits until a node has applied every acknowledged write. */
     void awaitReady(int node, Duration timeout) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         String lastResponse = "no request was sent";
         while (System.nanoTime() < deadlineNanos) {
             if (!process(node).isRunning()) {
                 throw new ClusterStuckException(
-                        "node " + node + " exited unexpectedly: " + process(node).awaitExit(Duration.ZERO).orElse("it was never started"));
+                        "node "
+                                + node
+                                + " exited unexpectedly: "
+                                + process(node)
+                                        .awaitExit(Duration.ZERO)
+                                        .orElse("it was never started"));
             }
-            try (LineProtocolClient client = new LineProtocolClient(clientAddress(node), REQUEST_TIMEOUT.multipliedBy(2))) {
+            try (LineProtocolClient client =
+                    new LineProtocolClient(clientAddress(node), REQUEST_TIMEOUT.multipliedBy(2))) {
                 lastResponse = client.call("ready " + REQUEST_TIMEOUT.toMillis()).getFirst();
                 if (lastResponse.equals("ready")) {
                     return;
@@ -243,12 +239,11 @@ final class ChaosCluster implements AutoCloseable {
                 "node " + node + " is not ready after " + timeout + " (" + lastResponse + ")");
     }
 
-    /**
- * Returns all values in a node's local state, by key.
- */
+    /** Returns all values in a node's local state, by key. */
     Map<String, StoredValue> contents(int node) throws IOException {
         Map<String, StoredValue> valuesByKey = new HashMap<>();
-        try (LineProtocolClient client = new LineProtocolClient(clientAddress(node), STATE_READ_TIMEOUT)) {
+        try (LineProtocolClient client =
+                new LineProtocolClient(clientAddress(node), STATE_READ_TIMEOUT)) {
             for (String line : client.callForLines("dump")) {
                 String[] words = line.split(" ");
                 valuesByKey.put(words[0], new StoredValue(Long.parseLong(words[1]), words[2]));
@@ -275,7 +270,12 @@ final class ChaosCluster implements AutoCloseable {
                 formatAddress(network.clientAddress(node)),
                 engine.name(),
                 joins ? "join" : "found",
-                formatPeers(configuredPeers, peer -> supportsRoutes ? network.raftAddress(peer) : dialAddress(node, peer)),
+                formatPeers(
+                        configuredPeers,
+                        peer ->
+                                supportsRoutes
+                                        ? network.raftAddress(peer)
+                                        : dialAddress(node, peer)),
                 supportsRoutes ? formatPeers(ALL_NODES, peer -> dialAddress(node, peer)) : "");
     }
 
@@ -283,7 +283,8 @@ final class ChaosCluster implements AutoCloseable {
         return from == to ? network.raftAddress(from) : network.peerAddress(from, to);
     }
 
-    private static String formatPeers(List<Integer> nodes, IntFunction<ChaosNetwork.Address> addressOf) {
+    private static String formatPeers(
+            List<Integer> nodes, IntFunction<ChaosNetwork.Address> addressOf) {
         return nodes.stream()
                 .map(node -> name(node) + "=" + formatAddress(addressOf.apply(node)))
                 .collect(Collectors.joining(","));

@@ -4,42 +4,32 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The network between the nodes, and between the test and each node. Nodes are numbered from 1. Partitions are silent: the sender gets no error, and connections hang.
+ * The network between the nodes, and between the test and each node. Nodes are numbered from 1.
+ * Partitions are silent: the sender gets no error, and connections hang.
  */
 interface ChaosNetwork extends AutoCloseable {
-    /**
- * A host and TCP port.
- */
+    /** A host and TCP port. */
     record Address(String host, int port) {}
 
     /**
- * Returns the address on which a node listens for Raft, which is also its address in the membership.
- */
+     * Returns the address on which a node listens for Raft, which is also its address in the
+     * membership.
+     */
     Address raftAddress(int node);
 
-    /**
- * Returns the address that one node dials to reach another, which may be a proxy's.
- */
+    /** Returns the address that one node dials to reach another, which may be a proxy's. */
     Address peerAddress(int from, int to);
 
-    /**
- * Returns the address on which a node serves test clients. Client traffic is never blocked.
- */
+    /** Returns the address on which a node serves test clients. Client traffic is never blocked. */
     Address clientAddress(int node);
 
-    /**
- * Returns the command line prefix that runs a process in a node's network.
- */
+    /** Returns the command line prefix that runs a process in a node's network. */
     List<String> commandPrefix(int node);
 
-    /**
- * Blocks all traffic from one node to another. The reverse direction is unaffected.
- */
+    /** Blocks all traffic from one node to another. The reverse direction is unaffected. */
     void block(int from, int to) throws IOException, InterruptedException;
 
-    /**
- * Unblocks all directions.
- */
+    /** Unblocks all directions. */
     void heal() throws IOException, InterruptedException;
 
     @Override

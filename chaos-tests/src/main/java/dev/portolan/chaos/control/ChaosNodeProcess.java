@@ -17,7 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * A handle that starts, kills, pauses and resumes one {@link ControlProcess}. The child ends with this JVM: it exits when its standard input closes, and a shutdown hook kills it even while it is paused. Not thread-safe.
+ * A handle that starts, kills, pauses and resumes one {@link ControlProcess}. The child ends with
+ * this JVM: it exits when its standard input closes, and a shutdown hook kills it even while it is
+ * paused. Not thread-safe.
  */
 final class ChaosNodeProcess implements AutoCloseable {
     private static final int KILL_TIMEOUT_SECONDS = 10;
@@ -34,9 +36,7 @@ final class ChaosNodeProcess implements AutoCloseable {
                     "--enable-native-access=ALL-UNNAMED",
                     "-Dportolan.log.level=INFO");
 
-    /**
- * The log line in which a {@link ControlProcess} reports why it exits.
- */
+    /** The log line in which a {@link ControlProcess} reports why it exits. */
     private static final Pattern EXIT_CAUSE =
             Pattern.compile("node=(?:halted|refused) cause=\"(.*)\"");
 
@@ -48,10 +48,11 @@ final class ChaosNodeProcess implements AutoCloseable {
     private long logOffsetAtStart;
 
     /**
- * Creates a handle without starting the process.
- * @param commandPrefix prepended to the {@code java} command
- * @param log the file to which the process's output is appended
- */
+     * Creates a handle without starting the process.
+     *
+     * @param commandPrefix prepended to the {@code java} command
+     * @param log the file to which the process's output is appended
+     */
     ChaosNodeProcess(List<String> commandPrefix, Map<String, String> environment, Path log) {
         this.commandPrefix = List.copyOf(commandPrefix);
         this.environment = Map.copyOf(environment);
@@ -59,9 +60,7 @@ final class ChaosNodeProcess implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    /**
- * Starts the process with the arguments that {@link ControlProcess} documents.
- */
+    /** Starts the process with the arguments that {@link ControlProcess} documents. */
     void start(List<String> arguments) throws IOException {
         if (isRunning()) {
             throw new IllegalStateException("the node is already running: " + arguments);
@@ -92,10 +91,12 @@ final class ChaosNodeProcess implements AutoCloseable {
     }
 
     /**
- * Waits for the process to exit by itself.
- * @return the cause that it logged, with paths relative to the round's directory; empty if it is still running
- * @throws ClusterStuckException if it exited without logging a cause
- */
+     * Waits for the process to exit by itself.
+     *
+     * @return the cause that it logged, with paths relative to the round's directory; empty if it
+     *     is still running
+     * @throws ClusterStuckException if it exited without logging a cause
+     */
     Optional<String> awaitExit(Duration timeout) throws IOException, InterruptedException {
         Process started = process;
         if (started == null || !started.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -116,12 +117,13 @@ final class ChaosNodeProcess implements AutoCloseable {
                         .findFirst()
                         .orElseThrow(() ->
                                 new ClusterStuckException(
-                                        log.getFileName() + " does not say why the process exited with status " + started.exitValue())));
+                                        log.getFileName()
+                                                + " does not say why the process exited with status"
+                                                + " "
+                                                + started.exitValue())));
     }
 
-    /**
- * Sends SIGKILL and waits for the process to exit.
- */
+    /** Sends SIGKILL and waits for the process to exit. */
     void kill() throws IOException, InterruptedException {
         if (process == null) {
             return;
@@ -132,9 +134,7 @@ final class ChaosNodeProcess implements AutoCloseable {
         }
     }
 
-    /**
- * Pauses the process with SIGSTOP.
- */
+    /** Pauses the process with SIGSTOP. */
     void pause() throws IOException, InterruptedException {
         signal("-STOP");
     }

@@ -16,7 +16,9 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /**
- * One fault injection round. Starts a fresh cluster and a client workload, injects one fault, recovers the cluster, and verifies the nodes' state against the clients' history. The seed determines the actions, but not their exact timing.
+ * One fault injection round. Starts a fresh cluster and a client workload, injects one fault,
+ * recovers the cluster, and verifies the nodes' state against the clients' history. The seed
+ * determines the actions, but not their exact timing.
  */
 public final class ChaosRound {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
@@ -36,10 +38,11 @@ public final class ChaosRound {
     private boolean useNamespaces;
 
     /**
- * Creates a round.
- * @param directory an empty directory, in which logs and node data remain afterwards
- * @param library the fault injection library; may be empty for kinds that do not need it
- */
+     * Creates a round.
+     *
+     * @param directory an empty directory, in which logs and node data remain afterwards
+     * @param library the fault injection library; may be empty for kinds that do not need it
+     */
     public ChaosRound(FaultKind kind, long seed, Path directory, Optional<PreloadLibrary> library) {
         if (kind.needsPreloadLibrary() && library.isEmpty()) {
             throw new IllegalArgumentException(kind + " needs a C compiler");
@@ -50,33 +53,28 @@ public final class ChaosRound {
         this.library = library;
     }
 
-    /**
- * Selects a log engine other than the default.
- */
+    /** Selects a log engine other than the default. */
     public ChaosRound withEngine(LogEngine logEngine) {
         engine = logEngine;
         return this;
     }
 
     /**
- * Makes fsync a no-op that reports success, as if the nodes never called it. A power cut must then cause anomalies, which shows that the checks work.
- */
+     * Makes fsync a no-op that reports success, as if the nodes never called it. A power cut must
+     * then cause anomalies, which shows that the checks work.
+     */
     public ChaosRound withIgnoredSyncs() {
         ignoreSyncs = true;
         return this;
     }
 
-    /**
- * Connects the nodes through network namespaces instead of TCP proxies. Needs root.
- */
+    /** Connects the nodes through network namespaces instead of TCP proxies. Needs root. */
     public ChaosRound inNamespaces() {
         useNamespaces = true;
         return this;
     }
 
-    /**
- * Runs the round. Every wait has a timeout. Call at most once.
- */
+    /** Runs the round. Every wait has a timeout. Call at most once. */
     public RoundResult run() throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         SplittableRandom random = new SplittableRandom(seed);
@@ -86,7 +84,8 @@ public final class ChaosRound {
                         engine,
                         useNamespaces ? NamespaceNetwork.create() : new ProxyNetwork(),
                         kind.needsPreloadLibrary() ? library : Optional.empty())) {
-            ClientWorkload workload = new ClientWorkload(history, cluster::randomClientAddress, random.nextLong());
+            ClientWorkload workload =
+                    new ClientWorkload(history, cluster::randomClientAddress, random.nextLong());
             try {
                 if (ignoreSyncs) {
                     cluster.nodes().forEach(node -> cluster.disk(node).ignoreSyncs());
@@ -100,7 +99,9 @@ public final class ChaosRound {
                 recover(cluster);
                 workload.awaitMoreWrites(WRITES_AFTER_RECOVERY, PROGRESS_TIMEOUT);
                 workload.stop();
-                anomalies.addAll(new RoundVerifier(history, awaitConvergedContents(cluster)).findAnomalies());
+                anomalies.addAll(
+                        new RoundVerifier(history, awaitConvergedContents(cluster))
+                                .findAnomalies());
             } catch (ClusterStuckException e) {
                 anomalies.add("stuck: " + e.getMessage());
                 workload.stop();
@@ -150,10 +151,11 @@ public final class ChaosRound {
     }
 
     /**
- * Waits until all nodes have the same state, and returns each node's contents. Writes whose responses were lost may still be in flight at first.
- */
-    private Map<Integer, Map<String, ChaosCluster.StoredValue>> awaitConvergedContents(ChaosCluster cluster)
-            throws IOException, InterruptedException {
+     * Waits until all nodes have the same state, and returns each node's contents. Writes whose
+     * responses were lost may still be in flight at first.
+     */
+    private Map<Integer, Map<String, ChaosCluster.StoredValue>> awaitConvergedContents(
+            ChaosCluster cluster) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + PROGRESS_TIMEOUT.toNanos();
         awaitAllReady(cluster);
         while (distinctStates(cluster).size() > 1) {
@@ -170,9 +172,7 @@ public final class ChaosRound {
         return contents;
     }
 
-    /**
- * Returns the distinct pairs of revision and checksum that the nodes report.
- */
+    /** Returns the distinct pairs of revision and checksum that the nodes report. */
     private static Set<String> distinctStates(ChaosCluster cluster) {
         return cluster.nodes().stream()
                 .map(node -> cluster.status(node).orElse("no response from node " + node))

@@ -12,20 +12,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 
-/**
- * The operations and outcomes that all clients of one round observed. Thread-safe.
- */
+/** The operations and outcomes that all clients of one round observed. Thread-safe. */
 final class ClientHistory {
-    /**
- * An acknowledged write, with the start and end of its call by {@link System#nanoTime}.
- */
-    record AcknowledgedWrite(String key, String value, long revision, long invokedNanos, long returnedNanos) {}
+    /** An acknowledged write, with the start and end of its call by {@link System#nanoTime}. */
+    record AcknowledgedWrite(
+            String key, String value, long revision, long invokedNanos, long returnedNanos) {}
 
-    private final Map<String, ConcurrentLinkedQueue<ClientOperation<RegisterModel.Action>>> registers =
-            new ConcurrentHashMap<>();
-    private final Map<String, ConcurrentLinkedQueue<ClientOperation<AppendOnlyListModel.Action>>> lists =
-            new ConcurrentHashMap<>();
-    private final ConcurrentLinkedQueue<AcknowledgedWrite> acknowledged = new ConcurrentLinkedQueue<>();
+    private final Map<String, ConcurrentLinkedQueue<ClientOperation<RegisterModel.Action>>>
+            registers = new ConcurrentHashMap<>();
+    private final Map<String, ConcurrentLinkedQueue<ClientOperation<AppendOnlyListModel.Action>>>
+            lists = new ConcurrentHashMap<>();
+    private final ConcurrentLinkedQueue<AcknowledgedWrite> acknowledged =
+            new ConcurrentLinkedQueue<>();
 
     void addRegisterOperation(
             String client,

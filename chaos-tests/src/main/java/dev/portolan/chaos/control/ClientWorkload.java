@@ -7,9 +7,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/**
- * The concurrent clients of a round, which run random operations until they are stopped.
- */
+/** The concurrent clients of a round, which run random operations until they are stopped. */
 final class ClientWorkload {
     private static final int CLIENTS = 8;
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
@@ -21,20 +19,23 @@ final class ClientWorkload {
     private volatile boolean stopped;
 
     /**
- * Creates the workload without starting it.
- * @param addressPicker picks the node for each new connection
- */
-    ClientWorkload(ClientHistory history, Function<RandomGenerator, ChaosNetwork.Address> addressPicker, long seed) {
+     * Creates the workload without starting it.
+     *
+     * @param addressPicker picks the node for each new connection
+     */
+    ClientWorkload(
+            ClientHistory history,
+            Function<RandomGenerator, ChaosNetwork.Address> addressPicker,
+            long seed) {
         this.history = history;
         this.addressPicker = addressPicker;
         this.random = new SplittableRandom(seed);
     }
 
-    /**
- * Creates the registers and lists, then starts the clients.
- */
+    /** Creates the registers and lists, then starts the clients. */
     void start() throws InterruptedException {
-        try (RecordingClient setupClient = new RecordingClient("c0", addressPicker, random.split(), history)) {
+        try (RecordingClient setupClient =
+                new RecordingClient("c0", addressPicker, random.split(), history)) {
             for (int i = 0; i < RecordingClient.REGISTERS; i++) {
                 create(setupClient, "register-" + i);
             }
@@ -43,15 +44,14 @@ final class ClientWorkload {
             }
         }
         for (int i = 1; i <= CLIENTS; i++) {
-            RecordingClient client = new RecordingClient("c" + i, addressPicker, random.split(), history);
+            RecordingClient client =
+                    new RecordingClient("c" + i, addressPicker, random.split(), history);
             SplittableRandom pauseRandom = random.split();
             threads.add(Thread.ofVirtual().start(() -> run(client, pauseRandom)));
         }
     }
 
-    /**
- * Waits until {@code writes} further writes are acknowledged.
- */
+    /** Waits until {@code writes} further writes are acknowledged. */
     void awaitMoreWrites(int writes, Duration timeout) throws InterruptedException {
         int target = history.acknowledgedCount() + writes;
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
@@ -68,17 +68,18 @@ final class ClientWorkload {
         }
     }
 
-    /**
- * Counts the acknowledged writes that were invoked after a {@link System#nanoTime} value.
- */
+    /** Counts the acknowledged writes that were invoked after a {@link System#nanoTime} value. */
     int acknowledgedSince(long sinceNanos) {
         return (int)
-                history.acknowledged().stream().filter(write -> write.invokedNanos() - sinceNanos > 0).count();
+                history.acknowledged().stream()
+                        .filter(write -> write.invokedNanos() - sinceNanos > 0)
+                        .count();
     }
 
     /**
- * Stops the clients after their current operation, then reads every register and list once more.
- */
+     * Stops the clients after their current operation, then reads every register and list once
+     * more.
+     */
     void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
@@ -86,7 +87,8 @@ final class ClientWorkload {
                 throw new IllegalStateException("a client did not stop in time");
             }
         }
-        try (RecordingClient finalReader = new RecordingClient("last", addressPicker, random.split(), history)) {
+        try (RecordingClient finalReader =
+                new RecordingClient("last", addressPicker, random.split(), history)) {
             finalReader.readAll();
         }
     }

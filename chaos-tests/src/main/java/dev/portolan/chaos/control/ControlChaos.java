@@ -30,7 +30,9 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
 /**
- * {@code portolan chaos control}: runs fault injection rounds against the control store. The seed selects each round's fault. Every result is appended to a file, so that a long run can be resumed.
+ * {@code portolan chaos control}: runs fault injection rounds against the control store. The seed
+ * selects each round's fault. Every result is appended to a file, so that a long run can be
+ * resumed.
  */
 @Command(
         name = "control",
@@ -38,8 +40,9 @@ import java.util.stream.LongStream;
                 "Inject faults into a three-node control cluster; exit code 1 after an anomaly.")
 public final class ControlChaos implements Callable<Integer> {
     /**
- * The faults that consecutive seeds cycle through. A release requires ten cycles: 40 power cuts, 40 deposed leaders, and 10 rounds of every other kind.
- */
+     * The faults that consecutive seeds cycle through. A release requires ten cycles: 40 power
+     * cuts, 40 deposed leaders, and 10 rounds of every other kind.
+     */
     private static final List<FaultKind> CYCLE =
             List.of(
                     FaultKind.POWER_CUT,
@@ -66,7 +69,10 @@ public final class ControlChaos implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Option(names = "--rounds", description = "Number of rounds, with seeds counted from 1 (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rounds",
+            description =
+                    "Number of rounds, with seeds counted from 1 (default: ${DEFAULT-VALUE}).")
     private int rounds = CYCLE.size();
 
     @Option(
@@ -82,7 +88,9 @@ public final class ControlChaos implements Callable<Integer> {
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("control.tsv");
 
-    @Option(names = "--kind", description = "Inject only this kind of fault: ${COMPLETION-CANDIDATES}.")
+    @Option(
+            names = "--kind",
+            description = "Inject only this kind of fault: ${COMPLETION-CANDIDATES}.")
     private @Nullable FaultKind kind;
 
     @Option(names = "--seed", description = "Run only this seed.")
@@ -90,18 +98,25 @@ public final class ControlChaos implements Callable<Integer> {
 
     @Option(
             names = "--lie",
-            description = "Make fsync a no-op that reports success. Power cut rounds must then report anomalies.")
+            description =
+                    "Make fsync a no-op that reports success. Power cut rounds must then report"
+                            + " anomalies.")
     private boolean ignoreSyncs;
 
     @Option(
             names = "--namespaces",
-            description = "Run nodes in network namespaces, so that partitions drop packets; needs root.")
+            description =
+                    "Run nodes in network namespaces, so that partitions drop packets; needs root.")
     private boolean namespaces;
 
-    @Option(names = "--source", description = "The C source of the LD_PRELOAD library that injects disk faults.")
+    @Option(
+            names = "--source",
+            description = "The C source of the LD_PRELOAD library that injects disk faults.")
     private Path librarySource = Path.of("chaos-tests", "src", "main", "c", "powercut.c");
 
-    @Option(names = "--keep", description = "The directory that keeps the logs and data of rounds with anomalies.")
+    @Option(
+            names = "--keep",
+            description = "The directory that keeps the logs and data of rounds with anomalies.")
     private Path workDirectory = Path.of("chaos-tests", "target", "chaos");
 
     private ControlChaos() {}
@@ -165,7 +180,8 @@ public final class ControlChaos implements Callable<Integer> {
         Path directory = workDirectory.resolve(faultKind + "-" + roundSeed).toAbsolutePath();
         DirectoryTrees.delete(directory);
         Files.createDirectories(directory);
-        ChaosRound round = new ChaosRound(faultKind, roundSeed, directory, library).withEngine(engine);
+        ChaosRound round =
+                new ChaosRound(faultKind, roundSeed, directory, library).withEngine(engine);
         if (ignoreSyncs) {
             round.withIgnoredSyncs();
         }
@@ -179,9 +195,7 @@ public final class ControlChaos implements Callable<Integer> {
         return result;
     }
 
-    /**
- * Prints a result. Synchronized so that the lines of parallel rounds do not interleave.
- */
+    /** Prints a result. Synchronized so that the lines of parallel rounds do not interleave. */
     private static synchronized void print(PrintWriter out, RoundResult result) {
         out.printf(
                 "%s seed=%d %s acknowledged=%d operations=%d seconds=%d%n",
@@ -198,9 +212,7 @@ public final class ControlChaos implements Callable<Integer> {
         out.flush();
     }
 
-    /**
- * Parses an engine name, ignoring case.
- */
+    /** Parses an engine name, ignoring case. */
     private static final class EngineConverter implements ITypeConverter<LogEngine> {
         @Override
         public LogEngine convert(String value) {

@@ -19,19 +19,24 @@ import java.util.concurrent.Callable;
 @Command(
         name = "soak",
         description =
-                "Run three control nodes under a steady load; exit code 1 if a node's resource usage grows.")
+                "Run three control nodes under a steady load; exit code 1 if a node's resource"
+                        + " usage grows.")
 public final class ControlSoak implements Callable<Integer> {
     private static final String HEADER = "outcome\tminutes\twritten\tfailed\tcommit\tdetails\n";
 
     @Spec private CommandSpec spec;
 
-    @Option(names = "--minutes", description = "Length of the run in minutes (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--minutes",
+            description = "Length of the run in minutes (default: ${DEFAULT-VALUE}).")
     private int minutes = 20;
 
     @Option(names = "--results", description = "The file to which the result is appended.")
     private Path results = Path.of("chaos-tests", "results", "soak.tsv");
 
-    @Option(names = "--keep", description = "The directory that keeps logs and data after a failure.")
+    @Option(
+            names = "--keep",
+            description = "The directory that keeps logs and data after a failure.")
     private Path workDirectory = Path.of("chaos-tests", "target", "chaos");
 
     private ControlSoak() {}
@@ -71,7 +76,9 @@ public final class ControlSoak implements Callable<Integer> {
                                 outcome.written(),
                                 outcome.failed(),
                                 GitCommit.describe(),
-                                passed ? outcome.finalUsage() : String.join("; ", outcome.violations())),
+                                passed
+                                        ? outcome.finalUsage()
+                                        : String.join("; ", outcome.violations())),
                 StandardOpenOption.APPEND);
     }
 

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A fault that provokes stale reads. The leader is paused or partitioned, its successor overwrites a key, and the key is then read from the old leader, which may not know that it was deposed. The old leader may reject the read or return the new value; the old value is an anomaly.
+ * A fault that provokes stale reads. The leader is paused or partitioned, its successor overwrites
+ * a key, and the key is then read from the old leader, which may not know that it was deposed. The
+ * old leader may reject the read or return the new value; the old value is an anomaly.
  */
 final class DeposedLeaderFault {
     private static final int READS = 8;
@@ -56,11 +58,10 @@ final class DeposedLeaderFault {
         return stale;
     }
 
-    /**
- * Returns the key's value on a node, or the error if the read fails.
- */
+    /** Returns the key's value on a node, or the error if the read fails. */
     private String readValue(int node) {
-        try (LineProtocolClient client = new LineProtocolClient(cluster.clientAddress(node), REQUEST_TIMEOUT)) {
+        try (LineProtocolClient client =
+                new LineProtocolClient(cluster.clientAddress(node), REQUEST_TIMEOUT)) {
             return client.call("read " + KEY).getLast();
         } catch (IOException e) {
             return e.toString();
@@ -69,9 +70,13 @@ final class DeposedLeaderFault {
 
     private void callWithRetry(int node, String request) throws IOException, InterruptedException {
         for (int attempt = 0; attempt < 20; attempt++) {
-            try (LineProtocolClient client = new LineProtocolClient(cluster.clientAddress(node), REQUEST_TIMEOUT.multipliedBy(3))) {
+            try (LineProtocolClient client =
+                    new LineProtocolClient(
+                            cluster.clientAddress(node), REQUEST_TIMEOUT.multipliedBy(3))) {
                 String response = client.call(request).getFirst();
-                if (response.equals("written") || response.equals("found") || response.equals("exists")) {
+                if (response.equals("written")
+                        || response.equals("found")
+                        || response.equals("exists")) {
                     return;
                 }
             }

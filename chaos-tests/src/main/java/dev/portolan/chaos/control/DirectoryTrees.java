@@ -7,9 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Recursive deletion and listing of directories.
- */
+/** Recursive deletion and listing of directories. */
 public final class DirectoryTrees {
     private DirectoryTrees() {}
 
@@ -20,9 +18,7 @@ public final class DirectoryTrees {
         }
     }
 
-    /**
- * Returns the sorted relative paths of all regular files under a directory.
- */
+    /** Returns the sorted relative paths of all regular files under a directory. */
     static List<String> listFiles(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(Files::isRegularFile)
@@ -32,9 +28,7 @@ public final class DirectoryTrees {
         }
     }
 
-/**
- * Deletes a directory's contents but keeps the directory.
- */
+    /** Deletes a directory's contents but keeps the directory. */
     static void clear(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -14,15 +14,14 @@ import java.util.Random;
 import java.util.SplittableRandom;
 
 /**
- * Injects one fault, with random details, while the clients are running. The cluster may still be broken afterwards; {@link ChaosRound} recovers it. Use each instance once.
+ * Injects one fault, with random details, while the clients are running. The cluster may still be
+ * broken afterwards; {@link ChaosRound} recovers it. Use each instance once.
  */
 final class FaultInjector {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
-    /**
- * The time within which a node must halt after its disk fails.
- */
+    /** The time within which a node must halt after its disk fails. */
     private static final Duration HALT_TIMEOUT = Duration.ofMinutes(1);
 
     private final ChaosCluster cluster;
@@ -31,19 +30,22 @@ final class FaultInjector {
     private final List<String> events;
 
     /**
- * Creates an injector.
- * @param events receives a description of each action
- */
-    FaultInjector(ChaosCluster cluster, ClientWorkload workload, SplittableRandom random, List<String> events) {
+     * Creates an injector.
+     *
+     * @param events receives a description of each action
+     */
+    FaultInjector(
+            ChaosCluster cluster,
+            ClientWorkload workload,
+            SplittableRandom random,
+            List<String> events) {
         this.cluster = cluster;
         this.workload = workload;
         this.random = random;
         this.events = events;
     }
 
-    /**
- * Injects the fault and returns the anomalies that show before recovery.
- */
+    /** Injects the fault and returns the anomalies that show before recovery. */
     List<String> inject(FaultKind kind) throws IOException, InterruptedException {
         switch (kind) {
             case POWER_CUT -> powerCut(false);
@@ -205,9 +207,7 @@ final class FaultInjector {
         return anomalies;
     }
 
-    /**
- * Fails fsync on one node, and discards the node's unsynced data once it has exited.
- */
+    /** Fails fsync on one node, and discards the node's unsynced data once it has exited. */
     private List<String> syncError() throws IOException, InterruptedException {
         int node = pickTarget();
         events.add("node " + node + ": fsync fails");
@@ -221,14 +221,16 @@ final class FaultInjector {
                                 node,
                                 cluster.disk(node)
                                         .cutPower(
-                                                PowerCut.losingAll(EntryDurability.SYNCED_WITH_DIRECTORY))));
+                                                PowerCut.losingAll(
+                                                        EntryDurability.SYNCED_WITH_DIRECTORY))));
         return anomalies;
     }
 
     private List<String> expectHalt(int node) throws IOException, InterruptedException {
         boolean mustHalt = cluster.engine() == LogEngine.PORTOLAN;
         Optional<String> cause =
-                cluster.process(node).awaitExit(mustHalt ? HALT_TIMEOUT : HALT_TIMEOUT.dividedBy(12));
+                cluster.process(node)
+                        .awaitExit(mustHalt ? HALT_TIMEOUT : HALT_TIMEOUT.dividedBy(12));
         events.add("node " + node + cause.map(" stopped: "::concat).orElse(" is still running"));
         return mustHalt && cause.isEmpty()
                 ? List.of("node " + node + " keeps running although its disk fails")
@@ -270,9 +272,7 @@ final class FaultInjector {
         return followers.get(random.nextInt(followers.size()));
     }
 
-/**
- * Returns the leader two times out of three, and otherwise a random follower.
- */
+    /** Returns the leader two times out of three, and otherwise a random follower. */
     private int pickTarget() throws InterruptedException {
         return random.nextInt(3) > 0 ? leader() : follower();
     }

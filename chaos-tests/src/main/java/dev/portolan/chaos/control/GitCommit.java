@@ -3,15 +3,13 @@ package dev.portolan.chaos.control;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * The git commit under test, which the results files record.
- */
+/** The git commit under test, which the results files record. */
 public final class GitCommit {
     private GitCommit() {}
 
     /**
- * Returns the output of {@code git describe --always --dirty}, or {@code unknown} if git fails.
- */
+     * Returns the output of {@code git describe --always --dirty}, or {@code unknown} if git fails.
+     */
     public static String describe() throws IOException, InterruptedException {
         Process git;
         try {

@@ -4,14 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Limits on a series of evenly spaced samples, used to detect leaks. The trend is the Theil-Sen estimator, the median of the slopes between all pairs of samples, which is robust against single spikes.
+ * Limits on a series of evenly spaced samples, used to detect leaks. The trend is the Theil-Sen
+ * estimator, the median of the slopes between all pairs of samples, which is robust against single
+ * spikes.
+ *
  * @param maxGrowth the largest allowed rise of the trend from the first sample to the last
  * @param maxValue the largest allowed sample
  */
 record GrowthLimit(double maxGrowth, double maxValue) {
-    /**
- * Returns a message for each limit that the samples exceed.
- */
+    /** Returns a message for each limit that the samples exceed. */
     List<String> violations(List<Double> values) {
         List<String> violations = new ArrayList<>();
         double totalGrowth = trend(values) * (values.size() - 1);
@@ -25,9 +26,7 @@ record GrowthLimit(double maxGrowth, double maxValue) {
         return violations;
     }
 
-    /**
- * Returns the estimated growth per sample.
- */
+    /** Returns the estimated growth per sample. */
     static double trend(List<Double> values) {
         List<Double> slopes = new ArrayList<>();
         for (int i = 0; i < values.size(); i++) {

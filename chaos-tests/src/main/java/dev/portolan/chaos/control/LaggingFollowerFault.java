@@ -9,20 +9,20 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A fault that keeps a follower down until its peers have compacted the entries that it needs next, so that it must catch up from a snapshot.
+ * A fault that keeps a follower down until its peers have compacted the entries that it needs next,
+ * so that it must catch up from a snapshot.
  */
 final class LaggingFollowerFault {
     /**
- * The write volumes that force compaction. Entries are dropped only once two snapshots cover them and they are older than the tail that the log retains.
- */
+     * The write volumes that force compaction. Entries are dropped only once two snapshots cover
+     * them and they are older than the tail that the log retains.
+     */
     private static final long BYTES_BEFORE_FIRST_SNAPSHOT = 20L << 20;
 
     private static final long BYTES_BEFORE_SECOND_SNAPSHOT = 36L << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /**
- * Atomix checks only every ten seconds whether it can compact its log.
- */
+    /** Atomix checks only every ten seconds whether it can compact its log. */
     private static final Duration ATOMIX_COMPACTION_WAIT = Duration.ofSeconds(8);
 
     private static final String FIRST_SEGMENT = "1.log";
@@ -38,7 +38,8 @@ final class LaggingFollowerFault {
     List<String> inject(int node) throws IOException, InterruptedException {
         cluster.process(node).kill();
         List<Integer> others = cluster.nodes().stream().filter(peer -> peer != node).toList();
-        try (BulkWriter writer = new BulkWriter(() -> cluster.clientAddress(cluster.awaitLeader(others, TIMEOUT)))) {
+        try (BulkWriter writer =
+                new BulkWriter(() -> cluster.clientAddress(cluster.awaitLeader(others, TIMEOUT)))) {
             writer.write(BYTES_BEFORE_FIRST_SNAPSHOT);
             for (int other : others) {
                 compact(other);
@@ -54,21 +55,24 @@ final class LaggingFollowerFault {
         List<String> after = snapshots(node);
         events.add(
                 "node %d: killed, missed %d MiB, had snapshots %s and has %s"
-                        .formatted(node, (BYTES_BEFORE_FIRST_SNAPSHOT + BYTES_BEFORE_SECOND_SNAPSHOT) >> 20, before, after));
+                        .formatted(
+                                node,
+                                (BYTES_BEFORE_FIRST_SNAPSHOT + BYTES_BEFORE_SECOND_SNAPSHOT) >> 20,
+                                before,
+                                after));
         return after.equals(before)
                 ? List.of("node " + node + " has caught up without a snapshot")
                 : List.of();
     }
 
     private void compact(int node) throws IOException {
-        try (LineProtocolClient client = new LineProtocolClient(cluster.clientAddress(node), TIMEOUT)) {
+        try (LineProtocolClient client =
+                new LineProtocolClient(cluster.clientAddress(node), TIMEOUT)) {
             client.call("compact");
         }
     }
 
-    /**
- * Requests compaction until the node has deleted its first log segment.
- */
+    /** Requests compaction until the node has deleted its first log segment. */
     private void awaitCompaction(int node) throws IOException, InterruptedException {
         if (cluster.engine() == LogEngine.ATOMIX) {
             compact(node);
@@ -86,9 +90,7 @@ final class LaggingFollowerFault {
         }
     }
 
-    /**
- * Returns the node's snapshot file names, each of which identifies the last included entry.
- */
+    /** Returns the node's snapshot file names, each of which identifies the last included entry. */
     private List<String> snapshots(int node) throws IOException {
         Path directory = cluster.dataDirectory(node).resolve("snapshots");
         return Files.exists(directory) ? DirectoryTrees.listFiles(directory) : List.of();

@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A connection to a test node's {@code LineProtocolServer}. Not thread-safe, and unusable after an error.
+ * A connection to a test node's {@code LineProtocolServer}. Not thread-safe, and unusable after an
+ * error.
  */
 final class LineProtocolClient implements AutoCloseable {
     private final Socket socket = new Socket();
@@ -20,13 +21,15 @@ final class LineProtocolClient implements AutoCloseable {
     private final OutputStream out;
 
     /**
- * Connects to a node.
- * @param timeout the timeout for connecting and for each response
- */
+     * Connects to a node.
+     *
+     * @param timeout the timeout for connecting and for each response
+     */
     LineProtocolClient(ChaosNetwork.Address address, Duration timeout) throws IOException {
         try {
             socket.connect(
-                    new InetSocketAddress(address.host(), address.port()), (int) timeout.toMillis());
+                    new InetSocketAddress(address.host(), address.port()),
+                    (int) timeout.toMillis());
             socket.setSoTimeout((int) timeout.toMillis());
             socket.setTcpNoDelay(true);
             in =
@@ -39,17 +42,13 @@ final class LineProtocolClient implements AutoCloseable {
         }
     }
 
-    /**
- * Sends a request and returns the words of the one-line response.
- */
+    /** Sends a request and returns the words of the one-line response. */
     List<String> call(String request) throws IOException {
         send(request);
         return List.of(readLine().split(" "));
     }
 
-    /**
- * Sends a request and returns the response lines before the terminator {@code end}.
- */
+    /** Sends a request and returns the response lines before the terminator {@code end}. */
     List<String> callForLines(String request) throws IOException {
         send(request);
         List<String> lines = new ArrayList<>();

@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Allocates loopback ports for nodes that restart. The ports lie below the ephemeral range, so the kernel does not assign one to another socket while its node is down.
+ * Allocates loopback ports for nodes that restart. The ports lie below the ephemeral range, so the
+ * kernel does not assign one to another socket while its node is down.
  */
 public final class LoopbackPorts {
     private static final int FIRST_PORT = 10_000;
     private static final int RANGE_SIZE = 20_000;
 
     /**
- * The next offset to probe. Parallel rounds share the counter, and it starts at a value derived from the PID, which makes a clash with another process unlikely.
- */
+     * The next offset to probe. Parallel rounds share the counter, and it starts at a value derived
+     * from the PID, which makes a clash with another process unlikely.
+     */
     private static final AtomicInteger NEXT_OFFSET =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 211 % RANGE_SIZE));
 
@@ -26,7 +28,8 @@ public final class LoopbackPorts {
         List<Integer> ports = new ArrayList<>();
         for (int attempts = 0; ports.size() < count; attempts++) {
             if (attempts == RANGE_SIZE) {
-                throw new IOException("not enough free ports in the range starting at " + FIRST_PORT);
+                throw new IOException(
+                        "not enough free ports in the range starting at " + FIRST_PORT);
             }
             int port = FIRST_PORT + Math.floorMod(NEXT_OFFSET.getAndIncrement(), RANGE_SIZE);
             if (isFree(port)) {

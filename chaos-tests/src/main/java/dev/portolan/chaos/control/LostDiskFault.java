@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A fault that wipes a follower's disk and restarts it with its old configuration while the other follower is down. The wiped node must be rejected and must not form a quorum with the leader. The node is then replaced.
+ * A fault that wipes a follower's disk and restarts it with its old configuration while the other
+ * follower is down. The wiped node must be rejected and must not form a quorum with the leader. The
+ * node is then replaced.
  */
 final class LostDiskFault {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -20,7 +22,10 @@ final class LostDiskFault {
     private final List<String> events;
 
     LostDiskFault(
-            ChaosCluster cluster, ClientWorkload workload, SplittableRandom random, List<String> events) {
+            ChaosCluster cluster,
+            ClientWorkload workload,
+            SplittableRandom random,
+            List<String> events) {
         this.cluster = cluster;
         this.workload = workload;
         this.random = random;

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A fault that adds, removes and replaces nodes and transfers leadership, while clients write and nodes are killed.
+ * A fault that adds, removes and replaces nodes and transfers leadership, while clients write and
+ * nodes are killed.
  */
 final class MembershipFault {
     private static final int CHANGES = 5;
@@ -22,7 +23,10 @@ final class MembershipFault {
     private final List<String> anomalies = new ArrayList<>();
 
     MembershipFault(
-            ChaosCluster cluster, ClientWorkload workload, SplittableRandom random, List<String> events) {
+            ChaosCluster cluster,
+            ClientWorkload workload,
+            SplittableRandom random,
+            List<String> events) {
         this.cluster = cluster;
         this.workload = workload;
         this.random = random;
@@ -45,8 +49,9 @@ final class MembershipFault {
     }
 
     /**
- * Makes one random change. A node of a two-node cluster is never replaced, because the other node alone has no quorum.
- */
+     * Makes one random change. A node of a two-node cluster is never replaced, because the other
+     * node alone has no quorum.
+     */
     private void makeRandomChange() throws IOException, InterruptedException {
         int size = cluster.nodes().size();
         int choice = random.nextInt(4);
@@ -78,7 +83,10 @@ final class MembershipFault {
     private void remove(int node) throws IOException, InterruptedException {
         events.add("node " + node + " is removed");
         operator.remove(node);
-        String cause = cluster.process(node).awaitExit(EXIT_TIMEOUT).orElse("the process is still running");
+        String cause =
+                cluster.process(node)
+                        .awaitExit(EXIT_TIMEOUT)
+                        .orElse("the process is still running");
         if (!cause.contains("was removed")) {
             anomalies.add("node " + node + " did not exit because of its removal: " + cause);
         }

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Changes the cluster's membership as a human operator would: sends each request to a random node and retries until it succeeds. Not thread-safe.
+ * Changes the cluster's membership as a human operator would: sends each request to a random node
+ * and retries until it succeeds. Not thread-safe.
  */
 final class MembershipOperator {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -22,29 +23,30 @@ final class MembershipOperator {
         this.random = random;
     }
 
-    /**
- * Starts a node with an empty disk, adds it, and waits until it is a voter.
- */
+    /** Starts a node with an empty disk, adds it, and waits until it is a voter. */
     void add(int node) throws IOException, InterruptedException {
         cluster.prepareToJoin(node);
         cluster.start(node);
         ChaosNetwork.Address raftAddress = cluster.network().raftAddress(node);
-        callUntilDone("add %s %s %d".formatted(name(node), raftAddress.host(), raftAddress.port()), node, "EXISTS");
+        callUntilDone(
+                "add %s %s %d".formatted(name(node), raftAddress.host(), raftAddress.port()),
+                node,
+                "EXISTS");
         cluster.setMembership(node, true);
         awaitVoter(node);
     }
 
-    /**
- * Removes a node from the membership. Its process may still be running afterwards.
- */
+    /** Removes a node from the membership. Its process may still be running afterwards. */
     void remove(int node) throws InterruptedException {
         cluster.setMembership(node, false);
         callUntilDone("remove " + name(node), node, "UNKNOWN");
     }
 
     /**
- * Replaces a node whose disk is lost or corrupt, by removing it and adding it again. {@link LogEngine#ATOMIX} has no membership changes, so there the node only restarts with an empty disk.
- */
+     * Replaces a node whose disk is lost or corrupt, by removing it and adding it again. {@link
+     * LogEngine#ATOMIX} has no membership changes, so there the node only restarts with an empty
+     * disk.
+     */
     void replace(int node) throws IOException, InterruptedException {
         cluster.process(node).kill();
         if (cluster.engine() == LogEngine.ATOMIX) {
@@ -61,19 +63,23 @@ final class MembershipOperator {
     }
 
     /**
- * Retries a membership request until it succeeds.
- * @param subjectNode the node that the request concerns; never contacted, since it may be down
- * @param alreadyDoneReason the rejection reason that means success if an earlier response was lost
- */
+     * Retries a membership request until it succeeds.
+     *
+     * @param subjectNode the node that the request concerns; never contacted, since it may be down
+     * @param alreadyDoneReason the rejection reason that means success if an earlier response was
+     *     lost
+     */
     private void callUntilDone(String request, int subjectNode, String alreadyDoneReason)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         String lastResponse = "no request was sent";
         boolean mayHaveSucceeded = false;
         while (System.nanoTime() < deadlineNanos) {
-            List<Integer> others = cluster.nodes().stream().filter(node -> node != subjectNode).toList();
+            List<Integer> others =
+                    cluster.nodes().stream().filter(node -> node != subjectNode).toList();
             int contactNode = others.get(random.nextInt(others.size()));
-            try (LineProtocolClient client = new LineProtocolClient(cluster.clientAddress(contactNode), REQUEST_TIMEOUT)) {
+            try (LineProtocolClient client =
+                    new LineProtocolClient(cluster.clientAddress(contactNode), REQUEST_TIMEOUT)) {
                 List<String> response = client.call(request);
                 if (response.getFirst().equals("done")
                         || (mayHaveSucceeded && response.get(1).equals(alreadyDoneReason))) {
@@ -87,14 +93,16 @@ final class MembershipOperator {
             }
             Thread.sleep(100);
         }
-        throw new ClusterStuckException(request + " did not succeed within " + TIMEOUT + ": " + lastResponse);
+        throw new ClusterStuckException(
+                request + " did not succeed within " + TIMEOUT + ": " + lastResponse);
     }
 
     private void awaitVoter(int node) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         String lastResponse = "unknown";
         while (System.nanoTime() < deadlineNanos) {
-            try (LineProtocolClient client = new LineProtocolClient(cluster.randomClientAddress(random), REQUEST_TIMEOUT)) {
+            try (LineProtocolClient client =
+                    new LineProtocolClient(cluster.randomClientAddress(random), REQUEST_TIMEOUT)) {
                 List<String> roles = client.call("nodes");
                 lastResponse = String.join(" ", roles);
                 if (roles.contains(name(node) + ":VOTER")
@@ -107,7 +115,11 @@ final class MembershipOperator {
             Thread.sleep(100);
         }
         throw new ClusterStuckException(
-                name(node) + " is not a voter after " + TIMEOUT + "; last response: " + lastResponse);
+                name(node)
+                        + " is not a voter after "
+                        + TIMEOUT
+                        + "; last response: "
+                        + lastResponse);
     }
 
     private static String name(int node) {

@@ -13,8 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A {@link ChaosNetwork} with a Linux network namespace for each node. A veth pair connects every two nodes, and each node with the test. A blocked direction sends its packets to an unused MAC address, so they are dropped silently. A node has the same Raft address on all its links.
- * 
+ * A {@link ChaosNetwork} with a Linux network namespace for each node. A veth pair connects every
+ * two nodes, and each node with the test. A blocked direction sends its packets to an unused MAC
+ * address, so they are dropped silently. A node has the same Raft address on all its links.
+ *
  * <p>Needs root and {@code ip}. The namespaces are removed on close or by a shutdown hook.
  */
 final class NamespaceNetwork implements ChaosNetwork {
@@ -25,8 +27,8 @@ final class NamespaceNetwork implements ChaosNetwork {
     private static final String BLACKHOLE_MAC = "02:00:00:00:00:fe";
 
     /**
- * The number of /16 ranges to rotate through, so that parallel rounds have distinct addresses.
- */
+     * The number of /16 ranges to rotate through, so that parallel rounds have distinct addresses.
+     */
     private static final int SUBNETS = 40;
 
     private static final AtomicInteger NEXT_INSTANCE = new AtomicInteger();
@@ -39,9 +41,7 @@ final class NamespaceNetwork implements ChaosNetwork {
 
     private NamespaceNetwork() {}
 
-    /**
- * Returns true if this process can create network namespaces.
- */
+    /** Returns true if this process can create network namespaces. */
     static boolean isAvailable() throws InterruptedException {
         String probe = "ptl-probe" + ProcessHandle.current().pid();
         try {
@@ -114,7 +114,9 @@ final class NamespaceNetwork implements ChaosNetwork {
             ipInNamespace(node, "link set lo up");
             ipInNamespace(node, "addr add %s/32 dev lo".formatted(raftAddress(node).host()));
             String hostInterface = namePrefix + "o" + node;
-            ip("link add %s type veth peer name door netns %s".formatted(hostInterface, namespace(node)));
+            ip(
+                    "link add %s type veth peer name door netns %s"
+                            .formatted(hostInterface, namespace(node)));
             ip("addr add 10.%d.%d0.1/24 dev %s".formatted(secondOctet, node, hostInterface));
             ip("link set %s up".formatted(hostInterface));
             ipInNamespace(node, "addr add %s/24 dev door".formatted(clientAddress(node).host()));
@@ -134,7 +136,10 @@ final class NamespaceNetwork implements ChaosNetwork {
                                             macAddress(second, first)));
                     for (int local : List.of(first, second)) {
                         int remote = first + second - local;
-                        ipInNamespace(local, "addr add %s/24 dev to%d".formatted(linkAddress(local, remote), remote));
+                        ipInNamespace(
+                                local,
+                                "addr add %s/24 dev to%d"
+                                        .formatted(linkAddress(local, remote), remote));
                         ipInNamespace(local, "link set to%d up".formatted(remote));
                         ipInNamespace(
                                 local,
@@ -181,18 +186,18 @@ final class NamespaceNetwork implements ChaosNetwork {
         return namePrefix + "-" + node;
     }
 
-    /**
- * Returns a node's IP address on its veth link to another node.
- */
+    /** Returns a node's IP address on its veth link to another node. */
     private String linkAddress(int node, int other) {
-        return "10.%d.%d%d.%d".formatted(secondOctet, Math.min(node, other), Math.max(node, other), node);
+        return "10.%d.%d%d.%d"
+                .formatted(secondOctet, Math.min(node, other), Math.max(node, other), node);
     }
 
     private static String macAddress(int node, int other) {
         return "02:00:00:00:%02d:%02d".formatted(node, other);
     }
 
-    private void ipInNamespace(int node, String arguments) throws IOException, InterruptedException {
+    private void ipInNamespace(int node, String arguments)
+            throws IOException, InterruptedException {
         ip("-n " + namespace(node) + " " + arguments);
     }
 
@@ -201,7 +206,8 @@ final class NamespaceNetwork implements ChaosNetwork {
         command.addAll(List.of(arguments.split(" ")));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+        if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                || process.exitValue() != 0) {
             throw new IOException("ip " + arguments + ": " + output.strip());
         }
         return output;

@@ -19,15 +19,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A {@link ChaosNetwork} of TCP proxies on loopback, one for each ordered pair of nodes. A blocked direction holds back its bytes and connection closes until it is healed, as TCP does on a network that drops packets. Connections that are opened in the meantime hang.
+ * A {@link ChaosNetwork} of TCP proxies on loopback, one for each ordered pair of nodes. A blocked
+ * direction holds back its bytes and connection closes until it is healed, as TCP does on a network
+ * that drops packets. Connections that are opened in the meantime hang.
  */
 final class ProxyNetwork implements ChaosNetwork {
     private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
     private static final String LOOPBACK = "127.0.0.1";
 
-    /**
- * One direction of traffic between two nodes.
- */
+    /** One direction of traffic between two nodes. */
     private record Direction(int from, int to) {}
 
     private final Map<Integer, Integer> raftPorts = new HashMap<>();
@@ -64,7 +64,8 @@ final class ProxyNetwork implements ChaosNetwork {
 
     @Override
     public Address peerAddress(int from, int to) {
-        return new Address(LOOPBACK, getRequired(listeners, new Direction(from, to)).getLocalPort());
+        return new Address(
+                LOOPBACK, getRequired(listeners, new Direction(from, to)).getLocalPort());
     }
 
     @Override
@@ -124,7 +125,8 @@ final class ProxyNetwork implements ChaosNetwork {
             awaitUnblocked(List.of(direction, reverse));
             outbound.connect(
                     new InetSocketAddress(
-                            InetAddress.getLoopbackAddress(), getRequired(raftPorts, direction.to())),
+                            InetAddress.getLoopbackAddress(),
+                            getRequired(raftPorts, direction.to())),
                     CONNECT_TIMEOUT_MILLIS);
             inbound.setTcpNoDelay(true);
             outbound.setTcpNoDelay(true);
@@ -159,9 +161,7 @@ final class ProxyNetwork implements ChaosNetwork {
         }
     }
 
-    /**
- * Closes both sides of a reset connection as soon as the direction is not blocked.
- */
+    /** Closes both sides of a reset connection as soon as the direction is not blocked. */
     private void propagateReset(Socket from, Socket to, Direction direction) {
         try {
             awaitUnblocked(List.of(direction));
@@ -174,7 +174,8 @@ final class ProxyNetwork implements ChaosNetwork {
         }
     }
 
-    private synchronized void awaitUnblocked(List<Direction> directions) throws InterruptedException {
+    private synchronized void awaitUnblocked(List<Direction> directions)
+            throws InterruptedException {
         List<Direction> required = new ArrayList<>(directions);
         while (!closed && required.stream().anyMatch(blocked::contains)) {
             wait();

@@ -17,7 +17,9 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * A client that sends one operation at a time to a random node and records the outcome in the {@link ClientHistory}. A write without a definite response is recorded as ambiguous and never retried. Every written value is unique. Not thread-safe.
+ * A client that sends one operation at a time to a random node and records the outcome in the
+ * {@link ClientHistory}. A write without a definite response is recorded as ambiguous and never
+ * retried. Every written value is unique. Not thread-safe.
  */
 final class RecordingClient implements AutoCloseable {
     static final int REGISTERS = 5;
@@ -26,8 +28,9 @@ final class RecordingClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /**
- * A response with the start and end time of its call. The end is empty if there was no definite response.
- */
+     * A response with the start and end time of its call. The end is empty if there was no definite
+     * response.
+     */
     private record Response(List<String> words, long invokedNanos, OptionalLong returnedNanos) {
         boolean hasStatus(String status) {
             return words.getFirst().equals(status);
@@ -46,9 +49,10 @@ final class RecordingClient implements AutoCloseable {
     private int nextValueNumber;
 
     /**
- * Creates a client that connects on first use.
- * @param addressPicker picks the node for each new connection
- */
+     * Creates a client that connects on first use.
+     *
+     * @param addressPicker picks the node for each new connection
+     */
     RecordingClient(
             String name,
             Function<RandomGenerator, ChaosNetwork.Address> addressPicker,
@@ -71,9 +75,7 @@ final class RecordingClient implements AutoCloseable {
         }
     }
 
-    /**
- * Creates a register or list, and returns true if the key is now known to exist.
- */
+    /** Creates a register or list, and returns true if the key is now known to exist. */
     boolean create(String key) {
         String value = key.startsWith("list") ? name + "." + nextValueNumber++ : uniqueValue();
         Response response = call("create " + key + " " + value);
@@ -138,7 +140,11 @@ final class RecordingClient implements AutoCloseable {
                     response.returnedNanos());
         } else if (response.hasStatus("missing")) {
             history.addRegisterOperation(
-                    name, key, new Read(Optional.empty()), response.invokedNanos(), response.returnedNanos());
+                    name,
+                    key,
+                    new Read(Optional.empty()),
+                    response.invokedNanos(),
+                    response.returnedNanos());
         }
     }
 
@@ -205,14 +211,18 @@ final class RecordingClient implements AutoCloseable {
                 name,
                 key,
                 new Read(
-                        response.hasStatus("found") ? Optional.of(response.words().get(2)) : Optional.empty()),
+                        response.hasStatus("found")
+                                ? Optional.of(response.words().get(2))
+                                : Optional.empty()),
                 response.invokedNanos(),
                 response.returnedNanos());
     }
 
     private void recordListRead(String key, Response response) {
         List<String> elements =
-                response.hasStatus("found") ? Arrays.asList(response.words().get(2).split(",")) : List.of();
+                response.hasStatus("found")
+                        ? Arrays.asList(response.words().get(2).split(","))
+                        : List.of();
         history.addListOperation(
                 name,
                 key,

@@ -7,6 +7,7 @@ import java.util.List;
 
 /**
  * The result of one {@link ChaosRound}.
+ *
  * @param operations the number of operations in the checked histories
  * @param events human-readable descriptions of the round's actions, in order
  * @param anomalies the violations found; empty if the round passed

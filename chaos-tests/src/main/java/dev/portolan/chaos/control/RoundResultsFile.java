@@ -10,16 +10,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * A TSV file with one row per round, to which later runs append. Thread-safe.
- */
+/** A TSV file with one row per round, to which later runs append. Thread-safe. */
 final class RoundResultsFile {
     private static final String HEADER =
             "kind\tseed\toutcome\tacknowledged\toperations\tseconds\tcommit\tdetails\tengine";
 
-    /**
- * The index of the engine column. Older rows lack the column; they ran on Atomix.
- */
+    /** The index of the engine column. Older rows lack the column; they ran on Atomix. */
     private static final int ENGINE_COLUMN = 8;
 
     private final Path file;
@@ -28,9 +24,7 @@ final class RoundResultsFile {
         this.file = file;
     }
 
-    /**
- * Returns the seeds of all recorded rounds on an engine, whether they passed or not.
- */
+    /** Returns the seeds of all recorded rounds on an engine, whether they passed or not. */
     synchronized Set<Long> seeds(LogEngine engine) throws IOException {
         Set<Long> seeds = new HashSet<>();
         if (Files.exists(file)) {
@@ -38,7 +32,9 @@ final class RoundResultsFile {
                 List<String> fields = List.of(line.split("\t"));
                 if (fields.size() > 1 && !fields.get(1).equals("seed")) {
                     String rowEngine =
-                            fields.size() > ENGINE_COLUMN ? fields.get(ENGINE_COLUMN) : LogEngine.ATOMIX.toString();
+                            fields.size() > ENGINE_COLUMN
+                                    ? fields.get(ENGINE_COLUMN)
+                                    : LogEngine.ATOMIX.toString();
                     if (rowEngine.equals(engine.toString())) {
                         seeds.add(Long.parseLong(fields.get(1)));
                     }
@@ -67,9 +63,7 @@ final class RoundResultsFile {
                 StandardOpenOption.APPEND);
     }
 
-    /**
- * Creates the file with its header, or updates the header of an older file.
- */
+    /** Creates the file with its header, or updates the header of an older file. */
     private void writeHeader() throws IOException {
         if (file.getParent() != null) {
             Files.createDirectories(file.getParent());

@@ -14,12 +14,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks the invariants that must hold at the end of every round, whichever fault was injected. Does no I/O.
+ * Checks the invariants that must hold at the end of every round, whichever fault was injected.
+ * Does no I/O.
  */
 final class RoundVerifier {
-    /**
- * The number of examples reported for each kind of anomaly.
- */
+    /** The number of examples reported for each kind of anomaly. */
     private static final int MAX_EXAMPLES = 3;
 
     private final ClientHistory history;
@@ -27,10 +26,12 @@ final class RoundVerifier {
     private final List<String> anomalies = new ArrayList<>();
 
     /**
- * Creates a verifier.
- * @param contents each node's state after it has caught up
- */
-    RoundVerifier(ClientHistory history, Map<Integer, Map<String, ChaosCluster.StoredValue>> contents) {
+     * Creates a verifier.
+     *
+     * @param contents each node's state after it has caught up
+     */
+    RoundVerifier(
+            ClientHistory history, Map<Integer, Map<String, ChaosCluster.StoredValue>> contents) {
         this.history = history;
         this.contents = Map.copyOf(contents);
     }
@@ -65,9 +66,11 @@ final class RoundVerifier {
     }
 
     /**
- * Returns true if a stored value is consistent with the key's newest acknowledged write. A shared key may have a higher revision, from a later write whose response was lost.
- */
-    private static boolean reflectsWrite(ChaosCluster.@Nullable StoredValue stored, ClientHistory.AcknowledgedWrite newest) {
+     * Returns true if a stored value is consistent with the key's newest acknowledged write. A
+     * shared key may have a higher revision, from a later write whose response was lost.
+     */
+    private static boolean reflectsWrite(
+            ChaosCluster.@Nullable StoredValue stored, ClientHistory.AcknowledgedWrite newest) {
         if (stored == null) {
             return false;
         }
@@ -86,15 +89,17 @@ final class RoundVerifier {
                                 differences.add(
                                         "%s is %s at node %d and %s at node %d"
                                                 .formatted(
-                                                        key, stored, node, otherContent.get(key), other));
+                                                        key,
+                                                        stored,
+                                                        node,
+                                                        otherContent.get(key),
+                                                        other));
                             }
                         })));
         report("nodes disagree", differences);
     }
 
-    /**
- * Checks that a write invoked after another was acknowledged has a higher revision.
- */
+    /** Checks that a write invoked after another was acknowledged has a higher revision. */
     private void checkRevisionOrder() {
         List<String> outOfOrder = new ArrayList<>();
         List<ClientHistory.AcknowledgedWrite> byInvocation = history.acknowledged();
@@ -108,7 +113,8 @@ final class RoundVerifier {
                 highestRevision = Math.max(highestRevision, byReturn.get(completed++).revision());
             }
             if (write.revision() <= highestRevision) {
-                outOfOrder.add(write + " began after revision " + highestRevision + " was acknowledged");
+                outOfOrder.add(
+                        write + " began after revision " + highestRevision + " was acknowledged");
             }
         }
         report("revisions violate real-time order", outOfOrder);
@@ -132,7 +138,8 @@ final class RoundVerifier {
                             .formatted(
                                     summary,
                                     cases.size(),
-                                    String.join("; ", cases.stream().limit(MAX_EXAMPLES).toList())));
+                                    String.join(
+                                            "; ", cases.stream().limit(MAX_EXAMPLES).toList())));
         }
     }
 }

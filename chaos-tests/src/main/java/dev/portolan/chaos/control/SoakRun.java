@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * A soak test that runs three nodes under a steady load and samples their resource usage. After a warm-up of a quarter of the run, usage must stop growing.
+ * A soak test that runs three nodes under a steady load and samples their resource usage. After a
+ * warm-up of a quarter of the run, usage must stop growing.
  */
 final class SoakRun {
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(15);
@@ -31,11 +32,12 @@ final class SoakRun {
     private final Map<Integer, List<ResourceSample>> samplesByNode = new TreeMap<>();
 
     /**
- * The result of a soak test.
- * @param written the number of acknowledged writes
- * @param finalUsage each node's last sample, as text
- * @param violations empty if the test passed
- */
+     * The result of a soak test.
+     *
+     * @param written the number of acknowledged writes
+     * @param finalUsage each node's last sample, as text
+     * @param violations empty if the test passed
+     */
     record Outcome(long written, long failed, String finalUsage, List<String> violations) {
         Outcome {
             violations = List.copyOf(violations);
@@ -43,10 +45,11 @@ final class SoakRun {
     }
 
     /**
- * Creates a soak test.
- * @param directory an empty directory, in which logs and node data remain afterwards
- * @param progress receives a progress line once a minute
- */
+     * Creates a soak test.
+     *
+     * @param directory an empty directory, in which logs and node data remain afterwards
+     * @param progress receives a progress line once a minute
+     */
     SoakRun(Path directory, Duration duration, Consumer<String> progress) {
         this.directory = directory;
         this.duration = duration;
@@ -55,12 +58,14 @@ final class SoakRun {
 
     Outcome run() throws IOException, InterruptedException {
         try (ChaosCluster cluster =
-                new ChaosCluster(directory, LogEngine.PORTOLAN, new ProxyNetwork(), Optional.empty())) {
+                new ChaosCluster(
+                        directory, LogEngine.PORTOLAN, new ProxyNetwork(), Optional.empty())) {
             cluster.startAll();
             for (int node : cluster.nodes()) {
                 cluster.awaitReady(node, READY_TIMEOUT);
             }
-            SteadyLoad load = new SteadyLoad(cluster.nodes().stream().map(cluster::clientAddress).toList());
+            SteadyLoad load =
+                    new SteadyLoad(cluster.nodes().stream().map(cluster::clientAddress).toList());
             load.start();
             long startNanos = System.nanoTime();
             long minutes = 0;
@@ -72,7 +77,11 @@ final class SoakRun {
                     minutes = elapsed.toMinutes();
                     progress.accept(
                             "minute %d: %d written, %d failed; %s"
-                                    .formatted(minutes, load.written(), load.failed(), describeLatestSamples()));
+                                    .formatted(
+                                            minutes,
+                                            load.written(),
+                                            load.failed(),
+                                            describeLatestSamples()));
                 }
             }
             load.stop();
@@ -84,9 +93,11 @@ final class SoakRun {
 
     private void sampleNodes(ChaosCluster cluster) throws IOException {
         for (int node : cluster.nodes()) {
-            try (LineProtocolClient client = new LineProtocolClient(cluster.clientAddress(node), REQUEST_TIMEOUT)) {
+            try (LineProtocolClient client =
+                    new LineProtocolClient(cluster.clientAddress(node), REQUEST_TIMEOUT)) {
                 List<String> words = client.call("gauge");
-                samplesByNode.computeIfAbsent(node, key -> new ArrayList<>())
+                samplesByNode
+                        .computeIfAbsent(node, key -> new ArrayList<>())
                         .add(
                                 new ResourceSample(
                                         Long.parseLong(words.get(0)),
@@ -100,10 +111,15 @@ final class SoakRun {
     private List<String> violations() {
         List<String> violations = new ArrayList<>();
         samplesByNode.forEach((node, samples) -> {
-            List<ResourceSample> afterWarmUp = samples.subList(samples.size() / WARM_UP_DIVISOR, samples.size());
+            List<ResourceSample> afterWarmUp =
+                    samples.subList(samples.size() / WARM_UP_DIVISOR, samples.size());
             for (Metric metric : Metric.ALL) {
-                metric.limit().violations(afterWarmUp.stream().map(metric::valueIn).toList()).stream()
-                        .map(violation -> "node %d: %s %s".formatted(node, metric.unit(), violation))
+                metric
+                        .limit()
+                        .violations(afterWarmUp.stream().map(metric::valueIn).toList())
+                        .stream()
+                        .map(violation ->
+                                "node %d: %s %s".formatted(node, metric.unit(), violation))
                         .forEach(violations::add);
             }
         });
@@ -111,12 +127,14 @@ final class SoakRun {
     }
 
     /**
- * Reports each node that still has its first log segment. A run that never triggers compaction does not show that disk usage is bounded.
- */
+     * Reports each node that still has its first log segment. A run that never triggers compaction
+     * does not show that disk usage is bounded.
+     */
     private static List<String> uncompactedLogs(ChaosCluster cluster) {
         return cluster.nodes().stream()
                 .filter(node ->
-                        Files.exists(cluster.dataDirectory(node).resolve("journal").resolve("1.log")))
+                        Files.exists(
+                                cluster.dataDirectory(node).resolve("journal").resolve("1.log")))
                 .map(node -> "node " + node + " never compacted its log")
                 .toList();
     }

@@ -6,9 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * The load of a soak test: writers that overwrite a fixed set of keys at a constant rate.
- */
+/** The load of a soak test: writers that overwrite a fixed set of keys at a constant rate. */
 final class SteadyLoad {
     private static final int WRITERS = 8;
     private static final int KEYS_PER_WRITER = 50;
@@ -34,16 +32,12 @@ final class SteadyLoad {
         }
     }
 
-    /**
- * Returns the number of acknowledged writes.
- */
+    /** Returns the number of acknowledged writes. */
     long written() {
         return written.get();
     }
 
-    /**
- * Returns the number of writes that were not acknowledged.
- */
+    /** Returns the number of writes that were not acknowledged. */
     long failed() {
         return failed.get();
     }
@@ -61,10 +55,15 @@ final class SteadyLoad {
         long nextWriteNanos = System.nanoTime();
         for (int count = 0; !stopped; ) {
             try (LineProtocolClient client =
-                    new LineProtocolClient(clientAddresses.get((writer + count) % clientAddresses.size()), TIMEOUT)) {
+                    new LineProtocolClient(
+                            clientAddresses.get((writer + count) % clientAddresses.size()),
+                            TIMEOUT)) {
                 for (boolean succeeded = true; succeeded && !stopped; count++) {
                     succeeded = write(client, writer + "-" + count % KEYS_PER_WRITER);
-                    nextWriteNanos = Math.max(nextWriteNanos + WRITE_INTERVAL.toNanos(), System.nanoTime() - WRITE_INTERVAL.toNanos());
+                    nextWriteNanos =
+                            Math.max(
+                                    nextWriteNanos + WRITE_INTERVAL.toNanos(),
+                                    System.nanoTime() - WRITE_INTERVAL.toNanos());
                     Thread.sleep(Duration.ofNanos(Math.max(0, nextWriteNanos - System.nanoTime())));
                 }
             } catch (IOException e) {

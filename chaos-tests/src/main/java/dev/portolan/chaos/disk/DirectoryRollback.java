@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Rolls back changes to directory entries: the creation, removal and renaming of files and directories.
+ * Rolls back changes to directory entries: the creation, removal and renaming of files and
+ * directories.
  */
 final class DirectoryRollback {
     private final Path directory;
@@ -21,9 +22,11 @@ final class DirectoryRollback {
     private Map<Long, Path> byInode;
 
     /**
- * Indexes the data directory by inode.
- * @param retainedDirectory holds hard links to removed and replaced files, named by inode number
- */
+     * Indexes the data directory by inode.
+     *
+     * @param retainedDirectory holds hard links to removed and replaced files, named by inode
+     *     number
+     */
     DirectoryRollback(Path directory, Path retainedDirectory) throws IOException {
         this.directory = directory;
         this.retainedDirectory = retainedDirectory;
@@ -31,17 +34,16 @@ final class DirectoryRollback {
     }
 
     /**
- * Returns the path of an inode, which is its retained link if the file was removed, or null if there is neither.
- */
+     * Returns the path of an inode, which is its retained link if the file was removed, or null if
+     * there is neither.
+     */
     @Nullable Path find(long inode) {
         Path path = byInode.get(inode);
         Path removed = retainedDirectory.resolve(Long.toString(inode));
         return path != null || !Files.exists(removed) ? path : removed;
     }
 
-    /**
- * Undoes the changes, which must be ordered newest first.
- */
+    /** Undoes the changes, which must be ordered newest first. */
     void undo(List<UndoRecord> changes) throws IOException {
         for (UndoRecord change : changes) {
             switch (change) {

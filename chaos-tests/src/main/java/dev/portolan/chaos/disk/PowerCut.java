@@ -12,26 +12,22 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * A simulated power cut, which rolls back unsynced changes using the preloaded library's undo log. Synced changes always survive. The rest is lost either entirely or at random. In the random case each 4096-byte page and each file size is decided separately, because disks write back in any order, while a prefix of the directory changes survives, because file systems keep those in order.
+ * A simulated power cut, which rolls back unsynced changes using the preloaded library's undo log.
+ * Synced changes always survive. The rest is lost either entirely or at random. In the random case
+ * each 4096-byte page and each file size is decided separately, because disks write back in any
+ * order, while a prefix of the directory changes survives, because file systems keep those in
+ * order.
  */
 public final class PowerCut {
-    /**
- * The point at which a change to a directory entry becomes durable.
- */
+    /** The point at which a change to a directory entry becomes durable. */
     public enum EntryDurability {
-        /**
- * After the directory is synced, which is all that POSIX guarantees.
- */
+        /** After the directory is synced, which is all that POSIX guarantees. */
         SYNCED_WITH_DIRECTORY,
-        /**
- * After any later sync, as on a journaling file system such as ext4.
- */
+        /** After any later sync, as on a journaling file system such as ext4. */
         SYNCED_WITH_ANY_SYNC
     }
 
-    /**
- * Decides which unsynced changes survive.
- */
+    /** Decides which unsynced changes survive. */
     private interface LossModel {
         boolean isLost();
 
@@ -47,8 +43,9 @@ public final class PowerCut {
     }
 
     /**
- * Returns a power cut that loses every unsynced change: the worst case, though not the most likely one.
- */
+     * Returns a power cut that loses every unsynced change: the worst case, though not the most
+     * likely one.
+     */
     public static PowerCut losingAll(EntryDurability entryDurability) {
         return new PowerCut(
                 entryDurability,
@@ -65,9 +62,7 @@ public final class PowerCut {
                 });
     }
 
-    /**
- * Returns a power cut that loses a random part of the unsynced changes.
- */
+    /** Returns a power cut that loses a random part of the unsynced changes. */
     public static PowerCut losingSome(EntryDurability entryDurability, RandomGenerator random) {
         return new PowerCut(
                 entryDurability,
@@ -84,13 +79,12 @@ public final class PowerCut {
                 });
     }
 
-    /**
- * Rolls back the lost changes in the directory, then discards the undo log.
- */
+    /** Rolls back the lost changes in the directory, then discards the undo log. */
     RollbackSummary apply(Path directory, Path stateDirectory) throws IOException {
         Path retainedDirectory = stateDirectory.resolve("kept");
         Path logFile = stateDirectory.resolve("undo.log");
-        UnsyncedChanges unsynced = UnsyncedChanges.fromLog(UndoRecord.readLog(logFile), entryDurability);
+        UnsyncedChanges unsynced =
+                UnsyncedChanges.fromLog(UndoRecord.readLog(logFile), entryDurability);
         DirectoryRollback rollback = new DirectoryRollback(directory, retainedDirectory);
         int files = 0;
         int pages = 0;
@@ -103,7 +97,9 @@ public final class PowerCut {
         }
         List<UndoRecord> lost =
                 unsynced.entryChanges()
-                        .subList(lossModel.survivingEntryChanges(unsynced.entryChanges().size()), unsynced.entryChanges().size());
+                        .subList(
+                                lossModel.survivingEntryChanges(unsynced.entryChanges().size()),
+                                unsynced.entryChanges().size());
         rollback.undo(lost.reversed());
         Files.deleteIfExists(logFile);
         DirectoryRollback.deleteTree(retainedDirectory);
@@ -111,10 +107,9 @@ public final class PowerCut {
         return new RollbackSummary(files, pages, lost.size());
     }
 
-    /**
- * The changes that are not yet durable at the end of an undo log.
- */
-    private record UnsyncedChanges(Map<Long, UnsyncedFileChanges> files, List<UndoRecord> entryChanges) {
+    /** The changes that are not yet durable at the end of an undo log. */
+    private record UnsyncedChanges(
+            Map<Long, UnsyncedFileChanges> files, List<UndoRecord> entryChanges) {
         static UnsyncedChanges fromLog(List<UndoRecord> log, EntryDurability durability) {
             Set<Long> cancelled = new HashSet<>();
             log.forEach(record -> {
@@ -161,8 +156,9 @@ public final class PowerCut {
         }
 
         /**
- * Returns true if a sync of the directory makes the change durable. A rename belongs to its target directory.
- */
+         * Returns true if a sync of the directory makes the change durable. A rename belongs to its
+         * target directory.
+         */
         private static boolean isIn(UndoRecord change, long directory) {
             return switch (change) {
                 case UndoRecord.Create create -> create.directoryInode() == directory;

@@ -6,18 +6,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The LD_PRELOAD library that injects disk and clock faults, built with the local C compiler.
- */
+/** The LD_PRELOAD library that injects disk and clock faults, built with the local C compiler. */
 public record PreloadLibrary(Path file) {
     private static final int COMPILE_TIMEOUT_SECONDS = 60;
 
     /**
- * Compiles the library.
- * @param directory the output directory, which may be temporary
- * @return empty if the system is not Linux or has no {@code gcc}
- * @throws IOException if compilation fails or times out
- */
+     * Compiles the library.
+     *
+     * @param directory the output directory, which may be temporary
+     * @return empty if the system is not Linux or has no {@code gcc}
+     * @throws IOException if compilation fails or times out
+     */
     public static Optional<PreloadLibrary> build(Path source, Path directory)
             throws IOException, InterruptedException {
         if (!System.getProperty("os.name").equals("Linux")) {

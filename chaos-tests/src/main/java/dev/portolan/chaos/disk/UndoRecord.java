@@ -13,38 +13,41 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A record in the preloaded library's undo log. {@code position} is the record's byte offset in the log, by which other records refer to it. Files and directories are identified by inode numbers, which are not reused while the log exists.
+ * A record in the preloaded library's undo log. {@code position} is the record's byte offset in the
+ * log, by which other records refer to it. Files and directories are identified by inode numbers,
+ * which are not reused while the log exists.
  */
 sealed interface UndoRecord {
     long position();
 
     /**
- * A write, with the bytes that it replaced. {@code oldBytes} omits trailing zeros and anything past the old end of the file.
- */
+     * A write, with the bytes that it replaced. {@code oldBytes} omits trailing zeros and anything
+     * past the old end of the file.
+     */
     record Write(
-            long position, long inode, long offset, long sizeBefore, long length, ByteBuffer oldBytes)
+            long position,
+            long inode,
+            long offset,
+            long sizeBefore,
+            long length,
+            ByteBuffer oldBytes)
             implements UndoRecord {}
 
-    /**
- * A change of the file size, with the truncated bytes except for trailing zeros.
- */
+    /** A change of the file size, with the truncated bytes except for trailing zeros. */
     record Resize(long position, long inode, long size, long sizeBefore, ByteBuffer truncatedBytes)
             implements UndoRecord {}
 
-    /**
- * A sync: all changes to this file logged before {@code upTo} are durable.
- */
+    /** A sync: all changes to this file logged before {@code upTo} are durable. */
     record Sync(long position, long inode, long upTo) implements UndoRecord {}
 
-    /**
- * A sync of a byte range: changes to the range logged before {@code upTo} are durable.
- */
+    /** A sync of a byte range: changes to the range logged before {@code upTo} are durable. */
     record SyncRange(long position, long inode, long upTo, long offset, long length)
             implements UndoRecord {}
 
     /**
- * A failed sync: changes to this file logged before {@code upTo} do not become durable unless their pages are written again.
- */
+     * A failed sync: changes to this file logged before {@code upTo} do not become durable unless
+     * their pages are written again.
+     */
     record SyncFailed(long position, long inode, long upTo) implements UndoRecord {}
 
     record Create(long position, long directoryInode, String name) implements UndoRecord {}
@@ -53,9 +56,10 @@ sealed interface UndoRecord {
             implements UndoRecord {}
 
     /**
- * A rename.
- * @param replacedInode the inode of the file that previously had the new name, or 0
- */
+     * A rename.
+     *
+     * @param replacedInode the inode of the file that previously had the new name, or 0
+     */
     record Rename(
             long position,
             long fromDirectory,
@@ -66,19 +70,15 @@ sealed interface UndoRecord {
             long replacedInode)
             implements UndoRecord {}
 
-    /**
- * A directory sync: all changes to its entries logged before {@code upTo} are durable.
- */
+    /** A directory sync: all changes to its entries logged before {@code upTo} are durable. */
     record SyncDirectory(long position, long directoryInode, long upTo) implements UndoRecord {}
 
-    /**
- * Cancels an earlier record whose system call failed.
- */
+    /** Cancels an earlier record whose system call failed. */
     record Cancel(long position, long cancelledPosition) implements UndoRecord {}
 
     /**
- * Reads the whole log. A truncated last record is ignored, because its change was never made.
- */
+     * Reads the whole log. A truncated last record is ignored, because its change was never made.
+     */
     static List<UndoRecord> readLog(Path file) throws IOException {
         List<UndoRecord> log = new ArrayList<>();
         if (!Files.exists(file)) {
@@ -127,7 +127,8 @@ sealed interface UndoRecord {
             }
             case 9 -> new SyncDirectory(position, fields[0], fields[1]);
             case 10 -> new Cancel(position, fields[1]);
-            default -> throw new IOException("unknown record kind " + kind + " at offset " + position);
+            default ->
+                    throw new IOException("unknown record kind " + kind + " at offset " + position);
         };
     }
 

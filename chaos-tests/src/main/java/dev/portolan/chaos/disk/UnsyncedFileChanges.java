@@ -11,21 +11,21 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * The unsynced changes to one file's content and size, collected per page while the undo log is read.
+ * The unsynced changes to one file's content and size, collected per page while the undo log is
+ * read.
  */
 final class UnsyncedFileChanges {
     private static final int PAGE_BYTES = 4096;
 
-    /**
- * The bytes that one change overwrote within a page.
- */
+    /** The bytes that one change overwrote within a page. */
     private record Fragment(long logPosition, long offset, ByteBuffer oldBytes) {}
 
     private record SizeChange(long logPosition, long oldSize) {}
 
     /**
- * The changes to one page since it was last synced. A failed sync marks the page clean without persisting it, so later syncs skip it until it is written again.
- */
+     * The changes to one page since it was last synced. A failed sync marks the page clean without
+     * persisting it, so later syncs skip it until it is written again.
+     */
     private static final class Page {
         final List<Fragment> fragments = new ArrayList<>();
         long cleanUpTo = -1;
@@ -34,7 +34,8 @@ final class UnsyncedFileChanges {
             boolean dirty =
                     fragments.stream()
                             .anyMatch(fragment ->
-                                    fragment.logPosition() < upTo && fragment.logPosition() >= cleanUpTo);
+                                    fragment.logPosition() < upTo
+                                            && fragment.logPosition() >= cleanUpTo);
             if (dirty) {
                 fragments.removeIf(fragment -> fragment.logPosition() < upTo);
             }
@@ -79,10 +80,11 @@ final class UnsyncedFileChanges {
     }
 
     /**
- * Rolls back the lost changes.
- * @param isLost decides once for the file size and once for each page
- * @return the number of pages rolled back
- */
+     * Rolls back the lost changes.
+     *
+     * @param isLost decides once for the file size and once for each page
+     * @return the number of pages rolled back
+     */
     int undo(Path file, BooleanSupplier isLost) throws IOException {
         int undonePages = 0;
         try (FileChannel channel =

@@ -21,12 +21,13 @@ import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 
 /**
- * {@code portolan chaos dns}: fuzzes one DNS server, which keeps running across all seeds. Each seed sends the same number of packets and appends its result to a file, so that a long run can be resumed.
+ * {@code portolan chaos dns}: fuzzes one DNS server, which keeps running across all seeds. Each
+ * seed sends the same number of packets and appends its result to a file, so that a long run can be
+ * resumed.
  */
 @Command(
         name = "dns",
-        description =
-                "Fuzz the DNS server with malformed packets; exit code 1 after a finding.")
+        description = "Fuzz the DNS server with malformed packets; exit code 1 after a finding.")
 public final class DnsChaos implements Callable<Integer> {
     private static final int PACKETS_PER_SEED = 100_000;
 
@@ -35,7 +36,8 @@ public final class DnsChaos implements Callable<Integer> {
     @Option(
             names = "--packets",
             description =
-                    "Total number of packets. Seeds count from 1 and send 100,000 each (default: ${DEFAULT-VALUE}).")
+                    "Total number of packets. Seeds count from 1 and send 100,000 each (default:"
+                            + " ${DEFAULT-VALUE}).")
     private long packets = 1_000_000;
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("dns.tsv");
@@ -62,7 +64,8 @@ public final class DnsChaos implements Callable<Integer> {
                     continue;
                 }
                 long startNanos = System.nanoTime();
-                DnsFuzzRound.Result result = new DnsFuzzRound(server, roundSeed, PACKETS_PER_SEED).run();
+                DnsFuzzRound.Result result =
+                        new DnsFuzzRound(server, roundSeed, PACKETS_PER_SEED).run();
                 long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
                 file.append(
                         roundSeed,
@@ -83,7 +86,9 @@ public final class DnsChaos implements Callable<Integer> {
 
     private List<Long> seeds() {
         return seed == null
-                ? LongStream.rangeClosed(1, (packets + PACKETS_PER_SEED - 1) / PACKETS_PER_SEED).boxed().toList()
+                ? LongStream.rangeClosed(1, (packets + PACKETS_PER_SEED - 1) / PACKETS_PER_SEED)
+                        .boxed()
+                        .toList()
                 : List.of(seed);
     }
 

@@ -18,22 +18,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The fuzzing run of one seed. Most packets are passed to the server in process, and the rest go through its sockets. The seed determines the packets, but not the state that earlier packets left in the server.
+ * The fuzzing run of one seed. Most packets are passed to the server in process, and the rest go
+ * through its sockets. The seed determines the packets, but not the state that earlier packets left
+ * in the server.
  */
 final class DnsFuzzRound {
-    /**
- * The number of packets that one thread generates from one random source and sends.
- */
+    /** The number of packets that one thread generates from one random source and sends. */
     private static final int CHUNK_PACKETS = 100;
 
-    /**
- * In each group of this many chunks, one is sent over a UDP socket and one over TCP.
- */
+    /** In each group of this many chunks, one is sent over a UDP socket and one over TCP. */
     private static final int SOCKET_CHUNK_INTERVAL = 50;
 
-    /**
- * Enough senders that queries waiting for the upstream do not hold up the others.
- */
+    /** Enough senders that queries waiting for the upstream do not hold up the others. */
     private static final int THREADS = 64;
 
     private static final long MAX_HEAP_BYTES = 256L << 20;
@@ -55,11 +51,12 @@ final class DnsFuzzRound {
     }
 
     /**
- * The result of one seed.
- * @param responses the number of responses to in-process packets
- * @param heapBytes the heap in use after the round
- * @param findings the violations found; empty if the round passed
- */
+     * The result of one seed.
+     *
+     * @param responses the number of responses to in-process packets
+     * @param heapBytes the heap in use after the round
+     * @param findings the violations found; empty if the round passed
+     */
     record Result(long seed, int packets, long responses, long heapBytes, List<String> findings) {
         Result {
             findings = List.copyOf(findings);
@@ -79,7 +76,8 @@ final class DnsFuzzRound {
             }
         }
         if (server.pluginFailures() > failuresBefore) {
-            findings.add("plugins failed on " + (server.pluginFailures() - failuresBefore) + " queries");
+            findings.add(
+                    "plugins failed on " + (server.pluginFailures() - failuresBefore) + " queries");
         }
         socketClient.probe().forEach(findings::add);
         long heapBytes = usedHeapBytes();
@@ -136,12 +134,11 @@ final class DnsFuzzRound {
         }
         responses.addAndGet(received.size());
         ResponseInvariants.findViolation(packet, transport, received)
-                .ifPresent(violation -> findings.add(FuzzFindings.describe(violation, transport, packet)));
+                .ifPresent(violation ->
+                        findings.add(FuzzFindings.describe(violation, transport, packet)));
     }
 
-    /**
- * Returns the heap in use after a garbage collection.
- */
+    /** Returns the heap in use after a garbage collection. */
     private static long usedHeapBytes() {
         System.gc();
         Runtime runtime = Runtime.getRuntime();

@@ -30,19 +30,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sends fuzzed packets over real sockets and checks the responses, which it matches by message IDs that it assigns.
+ * Sends fuzzed packets over real sockets and checks the responses, which it matches by message IDs
+ * that it assigns.
  */
 final class FuzzSocketClient {
     private static final Logger log = LoggerFactory.getLogger(FuzzSocketClient.class);
 
-    /**
- * Long enough for a local server to respond even on a busy machine.
- */
+    /** Long enough for a local server to respond even on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /**
- * Outstanding UDP responses count as lost after this much silence.
- */
+    /** Outstanding UDP responses count as lost after this much silence. */
     private static final Duration UDP_RECEIVE_TIMEOUT = Duration.ofMillis(20);
 
     private static final int MAX_UDP_BYTES = 65_507;
@@ -55,9 +52,7 @@ final class FuzzSocketClient {
         this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
-    /**
- * Sends the packets over UDP and returns the violations. Lost responses are tolerated.
- */
+    /** Sends the packets over UDP and returns the violations. Lost responses are tolerated. */
     List<String> sendOverUdp(List<byte[]> packets) throws IOException {
         List<byte[]> sent = withSequentialIds(packets);
         List<String> violations = new ArrayList<>();
@@ -65,7 +60,8 @@ final class FuzzSocketClient {
             socket.connect(server);
             socket.setSoTimeout((int) UDP_RECEIVE_TIMEOUT.toMillis());
             for (int batchStart = 0; batchStart < sent.size(); batchStart += BATCH_SIZE) {
-                for (byte[] packet : sent.subList(batchStart, Math.min(sent.size(), batchStart + BATCH_SIZE))) {
+                for (byte[] packet :
+                        sent.subList(batchStart, Math.min(sent.size(), batchStart + BATCH_SIZE))) {
                     socket.send(new DatagramPacket(packet, Math.min(packet.length, MAX_UDP_BYTES)));
                 }
                 violations.addAll(receive(socket, sent));
@@ -92,14 +88,16 @@ final class FuzzSocketClient {
     }
 
     /**
- * Sends the packets over TCP and returns the violations. Each connection carries one batch, followed by a frame that is shorter than its length prefix.
- */
+     * Sends the packets over TCP and returns the violations. Each connection carries one batch,
+     * followed by a frame that is shorter than its length prefix.
+     */
     List<String> sendOverTcp(List<byte[]> packets) throws IOException {
         List<byte[]> sent = withSequentialIds(packets);
         List<String> violations = new ArrayList<>();
         for (int batchStart = 0; batchStart < sent.size(); batchStart += BATCH_SIZE) {
             var stream = new RawMessageWriter();
-            sent.subList(batchStart, Math.min(sent.size(), batchStart + BATCH_SIZE)).forEach(stream::writeLengthPrefixed);
+            sent.subList(batchStart, Math.min(sent.size(), batchStart + BATCH_SIZE))
+                    .forEach(stream::writeLengthPrefixed);
             stream.writeShort(1000).writeByte(0);
             try (Socket socket = new Socket()) {
                 socket.connect(server, (int) TIMEOUT.toMillis());
@@ -113,7 +111,8 @@ final class FuzzSocketClient {
                     findViolation(sent, DnsTransport.TCP, response).ifPresent(violations::add);
                 }
             } catch (SocketTimeoutException e) {
-                violations.add("the server neither responded nor closed the connection within " + TIMEOUT);
+                violations.add(
+                        "the server neither responded nor closed the connection within " + TIMEOUT);
             } catch (EOFException | SocketException e) {
                 // Expected: the server closes the connection after malformed input.
                 log.trace("event=chaos.dns.closed detail={}", e.toString());
@@ -122,7 +121,8 @@ final class FuzzSocketClient {
         return violations;
     }
 
-    private static Optional<String> findViolation(List<byte[]> sent, DnsTransport transport, byte[] response) {
+    private static Optional<String> findViolation(
+            List<byte[]> sent, DnsTransport transport, byte[] response) {
         int id = response.length < 2 ? sent.size() : MessageLayout.unsignedShort(response, 0);
         if (id >= sent.size()) {
             return Optional.of("a response whose ID matches no query");
@@ -132,9 +132,7 @@ final class FuzzSocketClient {
                 .map(violation -> FuzzFindings.describe(violation, transport, packet));
     }
 
-    /**
- * Returns copies of the packets with their list index as message ID.
- */
+    /** Returns copies of the packets with their list index as message ID. */
     private static List<byte[]> withSequentialIds(List<byte[]> packets) {
         List<byte[]> numbered = new ArrayList<>();
         for (byte[] packet : packets) {
@@ -148,9 +146,7 @@ final class FuzzSocketClient {
         return numbered;
     }
 
-    /**
- * Sends a valid query over UDP and TCP, and returns a violation for each wrong response.
- */
+    /** Sends a valid query over UDP and TCP, and returns a violation for each wrong response. */
     List<String> probe() throws IOException {
         List<String> violations = new ArrayList<>();
         for (boolean tcp : new boolean[] {false, true}) {
@@ -162,7 +158,11 @@ final class FuzzSocketClient {
                             && FuzzedServer.PROBE_ADDRESS.equals(
                                     address.getAddress().getHostAddress());
             if (!isCorrect) {
-                violations.add("wrong response to a valid query over " + (tcp ? "TCP" : "UDP") + ": " + response);
+                violations.add(
+                        "wrong response to a valid query over "
+                                + (tcp ? "TCP" : "UDP")
+                                + ": "
+                                + response);
             }
         }
         return violations;

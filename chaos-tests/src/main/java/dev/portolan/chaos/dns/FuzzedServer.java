@@ -30,12 +30,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The DNS server under test, on loopback and with commonly used plugins. It serves {@code clusterset.local}, a signed and an unsigned zone file, and forwards other names to a {@link GarbageUpstream}.
+ * The DNS server under test, on loopback and with commonly used plugins. It serves {@code
+ * clusterset.local}, a signed and an unsigned zone file, and forwards other names to a {@link
+ * GarbageUpstream}.
  */
 final class FuzzedServer implements AutoCloseable {
-    /**
- * A name that must always resolve to {@link #PROBE_ADDRESS}.
- */
+    /** A name that must always resolve to {@link #PROBE_ADDRESS}. */
     static final String PROBE_NAME = "www.plain.test.";
 
     static final String PROBE_ADDRESS = "192.0.2.10";
@@ -60,14 +60,16 @@ final class FuzzedServer implements AutoCloseable {
     }
 
     /**
- * Starts the server and waits until it has loaded the service catalog.
- * @param directory the directory for zone files and keys
- */
+     * Starts the server and waits until it has loaded the service catalog.
+     *
+     * @param directory the directory for zone files and keys
+     */
     static FuzzedServer start(Path directory) throws IOException, InterruptedException {
         for (String zone : List.of("plain.test", "signed.test")) {
             Files.writeString(directory.resolve(zone), readResource(zone));
         }
-        Files.writeString(directory.resolve("plain.test"), oversizedRrset(), StandardOpenOption.APPEND);
+        Files.writeString(
+                directory.resolve("plain.test"), oversizedRrset(), StandardOpenOption.APPEND);
         ZoneKeyGenerator.generate(directory.resolve("Ksigned.test"), "signed.test.");
         GarbageUpstream upstream = GarbageUpstream.open();
         var store = new InMemoryStore();
@@ -97,9 +99,7 @@ final class FuzzedServer implements AutoCloseable {
         return server;
     }
 
-    /**
- * Returns a generator of names in this server's zones.
- */
+    /** Returns a generator of names in this server's zones. */
     static QueryNameGenerator queryNames() {
         return new QueryNameGenerator(
                 List.of(
@@ -135,9 +135,7 @@ final class FuzzedServer implements AutoCloseable {
                         "."));
     }
 
-    /**
- * Returns a TXT RRset that is too large for any DNS message.
- */
+    /** Returns a TXT RRset that is too large for any DNS message. */
     private static String oversizedRrset() {
         return IntStream.range(0, 300)
                 .mapToObj(i -> "huge IN TXT " + i + "x".repeat(240) + "\n")
@@ -157,16 +155,12 @@ final class FuzzedServer implements AutoCloseable {
         return server.addresses().values().iterator().next().getPort();
     }
 
-    /**
- * Returns the server's packet handler, which bypasses the sockets.
- */
+    /** Returns the server's packet handler, which bypasses the sockets. */
     InProcessResponder packetHandler() {
         return server.inProcessResponder(server.addresses().keySet().iterator().next());
     }
 
-    /**
- * Returns the number of queries on which a plugin has thrown so far.
- */
+    /** Returns the number of queries on which a plugin has thrown so far. */
     long pluginFailures() {
         return (long) registry.get("coredns_panics").counter().count();
     }
@@ -182,15 +176,14 @@ final class FuzzedServer implements AutoCloseable {
         long deadlineNanos = System.nanoTime() + CATALOG_TIMEOUT_NANOS;
         while (server.catalog().current().isEmpty()) {
             if (System.nanoTime() > deadlineNanos) {
-                throw new IllegalStateException("the DNS server did not load the service catalog in time");
+                throw new IllegalStateException(
+                        "the DNS server did not load the service catalog in time");
             }
             Thread.sleep(10);
         }
     }
 
-    /**
- * Stores two member clusters that each export a ClusterIP service and a headless service.
- */
+    /** Stores two member clusters that each export a ClusterIP service and a headless service. */
     private static void populate(InMemoryStore store) {
         for (int member = 1; member <= 2; member++) {
             put(

@@ -22,7 +22,9 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * A misbehaving upstream DNS server on loopback. Its responses include unrelated records and CNAME loops. About half are also corrupted, sometimes after a copy with a wrong ID. The question determines the response.
+ * A misbehaving upstream DNS server on loopback. Its responses include unrelated records and CNAME
+ * loops. About half are also corrupted, sometimes after a copy with a wrong ID. The question
+ * determines the response.
  */
 final class GarbageUpstream implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GarbageUpstream.class);
@@ -94,12 +96,15 @@ final class GarbageUpstream implements AutoCloseable {
     }
 
     /**
- * Returns only the header and question of a query. Clients' EDNS options are forwarded unchanged and may be malformed.
- */
+     * Returns only the header and question of a query. Clients' EDNS options are forwarded
+     * unchanged and may be malformed.
+     */
     private static byte[] stripRecords(byte[] query) throws IOException {
         int end =
                 MessageLayout.parse(query)
-                        .orElseThrow(() -> new IOException("the query is shorter than its section counts require"))
+                        .orElseThrow(() ->
+                                new IOException(
+                                        "the query is shorter than its section counts require"))
                         .questionEnd();
         byte[] question = Arrays.copyOf(query, end);
         Arrays.fill(question, ANCOUNT_OFFSET, MessageLayout.HEADER_BYTES, (byte) 0);
@@ -109,7 +114,9 @@ final class GarbageUpstream implements AutoCloseable {
     private void send(byte[] response, DatagramPacket request) throws IOException {
         socket.send(
                 new DatagramPacket(
-                        response, Math.min(response.length, MAX_UDP_BYTES), request.getSocketAddress()));
+                        response,
+                        Math.min(response.length, MAX_UDP_BYTES),
+                        request.getSocketAddress()));
     }
 
     private static Message responseTo(Message query, RandomGenerator random) throws IOException {

@@ -4,19 +4,20 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The section boundaries of a DNS message (RFC 1035 §4.1), parsed independently of the server's decoder. Names are skipped without following compression pointers.
+ * The section boundaries of a DNS message (RFC 1035 §4.1), parsed independently of the server's
+ * decoder. Names are skipped without following compression pointers.
+ *
  * @param questionEnd the offset at which the records begin
  * @param udpPayloadSize the size in bytes that the first OPT record advertises
  * @param optRecords the number of OPT records in the additional section
  * @param end the offset after the last record
  */
-record MessageLayout(int questions, int questionEnd, OptionalInt udpPayloadSize, int optRecords, int end) {
+record MessageLayout(
+        int questions, int questionEnd, OptionalInt udpPayloadSize, int optRecords, int end) {
     static final int HEADER_BYTES = 12;
     private static final int OPT = 41;
 
-    /**
- * Parses a message, or returns empty if it is shorter than its section counts require.
- */
+    /** Parses a message, or returns empty if it is shorter than its section counts require. */
     static Optional<MessageLayout> parse(byte[] message) {
         try {
             return Optional.of(new Parser(message).parse());

@@ -4,12 +4,11 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * A way to corrupt a DNS message. The ID is preserved, so that a response can be matched to its query.
+ * A way to corrupt a DNS message. The ID is preserved, so that a response can be matched to its
+ * query.
  */
 enum PacketMutation {
-    /**
- * Truncates the message at a random offset.
- */
+    /** Truncates the message at a random offset. */
     TRUNCATE {
         @Override
         byte[] mutate(byte[] message, RandomGenerator random) {
@@ -17,9 +16,7 @@ enum PacketMutation {
         }
     },
 
-    /**
- * Sets one of the header's section counts to a random value.
- */
+    /** Sets one of the header's section counts to a random value. */
     WRONG_COUNT {
         @Override
         byte[] mutate(byte[] message, RandomGenerator random) {
@@ -30,8 +27,9 @@ enum PacketMutation {
     },
 
     /**
- * Writes a compression pointer that points to itself, forward, into the header or to a random offset.
- */
+     * Writes a compression pointer that points to itself, forward, into the header or to a random
+     * offset.
+     */
     POINTER {
         @Override
         byte[] mutate(byte[] message, RandomGenerator random) {
@@ -50,9 +48,7 @@ enum PacketMutation {
         }
     },
 
-    /**
- * Flips up to eight bits.
- */
+    /** Flips up to eight bits. */
     FLIP_BITS {
         @Override
         byte[] mutate(byte[] message, RandomGenerator random) {
@@ -65,9 +61,7 @@ enum PacketMutation {
         }
     },
 
-    /**
- * Sets one byte, which may be a length, to a boundary value.
- */
+    /** Sets one byte, which may be a length, to a boundary value. */
     EDGE_VALUE {
         @Override
         byte[] mutate(byte[] message, RandomGenerator random) {
@@ -80,9 +74,7 @@ enum PacketMutation {
         }
     },
 
-    /**
- * Duplicates a range of bytes, or inserts random ones.
- */
+    /** Duplicates a range of bytes, or inserts random ones. */
     INSERT {
         @Override
         byte[] mutate(byte[] message, RandomGenerator random) {
@@ -99,9 +91,7 @@ enum PacketMutation {
         }
     },
 
-    /**
- * Removes a range of bytes.
- */
+    /** Removes a range of bytes. */
     DELETE {
         @Override
         byte[] mutate(byte[] message, RandomGenerator random) {
@@ -113,9 +103,7 @@ enum PacketMutation {
         }
     },
 
-    /**
- * Replaces everything after the header with random bytes.
- */
+    /** Replaces everything after the header with random bytes. */
     NOISE {
         @Override
         byte[] mutate(byte[] message, RandomGenerator random) {
@@ -129,21 +117,19 @@ enum PacketMutation {
     private static final int ID_BYTES = 2;
     private static final int QDCOUNT_OFFSET = 4;
     private static final int HEADER_BYTES = MessageLayout.HEADER_BYTES;
-    private static final int[] BOUNDARY_VALUES = {0, 1, 0x3f, 0x40, 0x7f, 0x80, 0xbf, 0xc0, 0xfe, 0xff};
+    private static final int[] BOUNDARY_VALUES = {
+        0, 1, 0x3f, 0x40, 0x7f, 0x80, 0xbf, 0xc0, 0xfe, 0xff
+    };
     private static final PacketMutation[] ALL = values();
 
-    /**
- * Returns the mutated message without modifying the argument.
- */
+    /** Returns the mutated message without modifying the argument. */
     abstract byte[] mutate(byte[] message, RandomGenerator random);
 
     static PacketMutation pickRandom(RandomGenerator random) {
         return ALL[random.nextInt(ALL.length)];
     }
 
-    /**
- * Returns a copy with one byte replaced. An offset past the end changes nothing.
- */
+    /** Returns a copy with one byte replaced. An offset past the end changes nothing. */
     private static byte[] withByte(byte[] message, int offset, int value) {
         byte[] changed = message.clone();
         if (offset < changed.length) {

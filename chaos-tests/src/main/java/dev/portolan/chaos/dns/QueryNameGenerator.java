@@ -5,12 +5,11 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Generates query names in wire format: mostly names that the server has, and some of maximum length or with special labels.
+ * Generates query names in wire format: mostly names that the server has, and some of maximum
+ * length or with special labels.
  */
 final class QueryNameGenerator {
-    /**
- * Labels with a special meaning in a plugin, a format string, a template or a file path.
- */
+    /** Labels with a special meaning in a plugin, a format string, a template or a file path. */
     private static final List<String> SPECIAL_LABELS =
             List.of(
                     "*",
@@ -39,10 +38,11 @@ final class QueryNameGenerator {
     private final List<String> zones;
 
     /**
- * Creates a generator.
- * @param existingNames names that have records
- * @param zones the zones in which to generate other names
- */
+     * Creates a generator.
+     *
+     * @param existingNames names that have records
+     * @param zones the zones in which to generate other names
+     */
     QueryNameGenerator(List<String> existingNames, List<String> zones) {
         this.existingNames = List.copyOf(existingNames);
         this.zones = List.copyOf(zones);
@@ -56,7 +56,12 @@ final class QueryNameGenerator {
                     case 1 -> subdomain(zone, random, 127, "x");
                     case 2 -> subdomain(zone, random, 4, randomLabel(random, MAX_LABEL_BYTES));
                     case 3, 4 -> subdomain(zone, random, 1, pick(SPECIAL_LABELS, random));
-                    case 5 -> subdomain(pick(existingNames, random), random, 2, pick(SPECIAL_LABELS, random));
+                    case 5 ->
+                            subdomain(
+                                    pick(existingNames, random),
+                                    random,
+                                    2,
+                                    pick(SPECIAL_LABELS, random));
                     case 6 -> subdomain(zone, random, 1, "host-" + random.nextInt(100));
                     case 7 -> toWire(zone);
                     default -> toWire(pick(existingNames, random));
@@ -64,19 +69,21 @@ final class QueryNameGenerator {
         return random.nextInt(4) == 0 ? inMixedCase(name, random) : name;
     }
 
-    /**
- * Prepends a label to a name {@code labels} times, or as often as fits in 255 bytes.
- */
-    private static byte[] subdomain(String parent, RandomGenerator random, int labels, String label) {
+    /** Prepends a label to a name {@code labels} times, or as often as fits in 255 bytes. */
+    private static byte[] subdomain(
+            String parent, RandomGenerator random, int labels, String label) {
         byte[] suffix = toWire(parent);
         byte[] labelBytes = label.getBytes(StandardCharsets.ISO_8859_1);
         var name = new RawMessageWriter();
         int remainingBytes = MAX_NAME_BYTES - suffix.length;
-        for (int i = 0; i < labels && remainingBytes > labelBytes.length; i++, remainingBytes -= labelBytes.length + 1) {
+        for (int i = 0;
+                i < labels && remainingBytes > labelBytes.length;
+                i++, remainingBytes -= labelBytes.length + 1) {
             name.writeByte(labelBytes.length).writeBytes(labelBytes);
         }
         if (labels > 1 && remainingBytes > 1 && random.nextBoolean()) {
-            name.writeByte(remainingBytes - 1 & MAX_LABEL_BYTES).writeBytes(new byte[remainingBytes - 1 & MAX_LABEL_BYTES]);
+            name.writeByte(remainingBytes - 1 & MAX_LABEL_BYTES)
+                    .writeBytes(new byte[remainingBytes - 1 & MAX_LABEL_BYTES]);
         }
         return name.writeBytes(suffix).toBytes();
     }

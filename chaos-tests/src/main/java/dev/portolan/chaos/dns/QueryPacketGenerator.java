@@ -3,7 +3,8 @@ package dev.portolan.chaos.dns;
 import java.util.random.RandomGenerator;
 
 /**
- * Generates queries with many types, classes and EDNS options, and corrupts half of them with up to three {@link PacketMutation}s.
+ * Generates queries with many types, classes and EDNS options, and corrupts half of them with up to
+ * three {@link PacketMutation}s.
  */
 final class QueryPacketGenerator {
     private static final int[] TYPES = {
@@ -14,14 +15,14 @@ final class QueryPacketGenerator {
         1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 3, 4, 254, 255, 0
     };
     private static final int[] UDP_PAYLOAD_SIZES = {0, 511, 512, 1232, 1232, 1232, 4096, 65_535};
-    private static final int[] EDNS_OPTION_CODES = {3, 5, 8, 8, 9, 10, 10, 11, 12, 13, 15, 17, 65_001};
+    private static final int[] EDNS_OPTION_CODES = {
+        3, 5, 8, 8, 9, 10, 10, 11, 12, 13, 15, 17, 65_001
+    };
     private static final int OPT = 41;
     private static final int TSIG = 250;
     private static final int SOA = 6;
 
-    /**
- * The total size that the options of one OPT record can reach in rare cases.
- */
+    /** The total size that the options of one OPT record can reach in rare cases. */
     private static final int MAX_OPTIONS_BYTES = 40_000;
 
     private final QueryNameGenerator names;
@@ -30,9 +31,7 @@ final class QueryPacketGenerator {
         this.names = names;
     }
 
-    /**
- * Returns a packet of up to 64 KiB, which may be empty.
- */
+    /** Returns a packet of up to 64 KiB, which may be empty. */
     byte[] next(RandomGenerator random) {
         byte[] packet = query(random);
         if (random.nextBoolean()) {
@@ -72,8 +71,8 @@ final class QueryPacketGenerator {
     }
 
     /**
- * Returns header flags, usually those of a standard query. One in a hundred has the QR bit set.
- */
+     * Returns header flags, usually those of a standard query. One in a hundred has the QR bit set.
+     */
     private static int flags(RandomGenerator random) {
         int opcode = random.nextInt(16) == 0 ? random.nextInt(16) : 0;
         int bits = random.nextInt(4) == 0 ? random.nextInt(0x800) : 0x100;
@@ -82,7 +81,11 @@ final class QueryPacketGenerator {
 
     private static void putRecord(
             RawMessageWriter message, int type, byte[] owner, byte[] data, RandomGenerator random) {
-        message.writeBytes(owner).writeShort(type).writeShort(pick(CLASSES, random)).writeShort(0).writeShort(0);
+        message.writeBytes(owner)
+                .writeShort(type)
+                .writeShort(pick(CLASSES, random))
+                .writeShort(0)
+                .writeShort(0);
         message.writeLengthPrefixed(data);
     }
 
@@ -104,7 +107,9 @@ final class QueryPacketGenerator {
         int code = pick(EDNS_OPTION_CODES, random);
         byte[] data =
                 switch (random.nextInt(16)) {
-                    case 0 -> randomBytes(random, random.nextInt(20) == 0 ? MAX_OPTIONS_BYTES / 3 : 1000);
+                    case 0 ->
+                            randomBytes(
+                                    random, random.nextInt(20) == 0 ? MAX_OPTIONS_BYTES / 3 : 1000);
                     case 1, 2, 3, 4 -> randomBytes(random, 40);
                     default -> wellFormedOption(code, random);
                 };
@@ -112,8 +117,9 @@ final class QueryPacketGenerator {
     }
 
     /**
- * Returns option data as a real client sends it: client subnet (8), cookie (10), padding (12), or else nothing.
- */
+     * Returns option data as a real client sends it: client subnet (8), cookie (10), padding (12),
+     * or else nothing.
+     */
     private static byte[] wellFormedOption(int code, RandomGenerator random) {
         return switch (code) {
             case 8 ->

@@ -2,9 +2,7 @@ package dev.portolan.chaos.dns;
 
 import java.io.ByteArrayOutputStream;
 
-/**
- * Writes DNS wire data without validation, so that it can build malformed messages.
- */
+/** Writes DNS wire data without validation, so that it can build malformed messages. */
 final class RawMessageWriter {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
 
@@ -22,9 +20,7 @@ final class RawMessageWriter {
         return this;
     }
 
-    /**
- * Writes a 16-bit length followed by the bytes.
- */
+    /** Writes a 16-bit length followed by the bytes. */
     RawMessageWriter writeLengthPrefixed(byte[] value) {
         return writeShort(value.length).writeBytes(value);
     }

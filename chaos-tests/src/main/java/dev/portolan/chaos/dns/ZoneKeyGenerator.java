@@ -11,9 +11,7 @@ import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 
-/**
- * Generates a zone signing key in the file format of {@code dnssec-keygen}.
- */
+/** Generates a zone signing key in the file format of {@code dnssec-keygen}. */
 final class ZoneKeyGenerator {
     private static final int FIELD_BYTES = 32;
 
@@ -33,7 +31,8 @@ final class ZoneKeyGenerator {
                             .toBytes();
             byte[] privateKey = toFixedLength(((ECPrivateKey) pair.getPrivate()).getS());
             Files.writeString(
-                    Path.of(file + ".key"), zone + " IN DNSKEY 257 3 13 " + base64(publicKey) + "\n");
+                    Path.of(file + ".key"),
+                    zone + " IN DNSKEY 257 3 13 " + base64(publicKey) + "\n");
             Files.writeString(
                     Path.of(file + ".private"),
                     "Private-key-format: v1.3\nAlgorithm: 13 (ECDSAP256SHA256)\nPrivateKey: "

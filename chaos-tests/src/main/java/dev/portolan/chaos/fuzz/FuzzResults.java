@@ -10,17 +10,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/**
- * A TSV file with one row per fuzzing seed, to which later runs append.
- */
+/** A TSV file with one row per fuzzing seed, to which later runs append. */
 public final class FuzzResults {
     private final Path file;
     private final String header;
 
     /**
- * Creates a handle without touching the file.
- * @param columns the names of the fuzzer's own numeric columns
- */
+     * Creates a handle without touching the file.
+     *
+     * @param columns the names of the fuzzer's own numeric columns
+     */
     public FuzzResults(Path file, String... columns) {
         this.file = file;
         this.header = "seed\toutcome\t" + String.join("\t", columns) + "\tcommit\tfindings\n";
@@ -40,9 +39,7 @@ public final class FuzzResults {
         return seeds;
     }
 
-    /**
- * Appends a row, with one value for each numeric column.
- */
+    /** Appends a row, with one value for each numeric column. */
     public void append(long seed, String commit, List<String> findings, long... values)
             throws IOException {
         if (file.getParent() != null) {

@@ -5,21 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The sequential model of an append-only list. Each element is appended at most once, so a read reveals the order of all earlier appends.
+ * The sequential model of an append-only list. Each element is appended at most once, so a read
+ * reveals the order of all earlier appends.
  */
-public final class AppendOnlyListModel implements SequentialModel<List<String>, AppendOnlyListModel.Action> {
-    /**
- * An operation on the list, with its result.
- */
+public final class AppendOnlyListModel
+        implements SequentialModel<List<String>, AppendOnlyListModel.Action> {
+    /** An operation on the list, with its result. */
     public sealed interface Action {
-        /**
- * Appends an element.
- */
+        /** Appends an element. */
         record Append(String element) implements Action {}
 
-        /**
- * Reads all elements.
- */
+        /** Reads all elements. */
         record Read(List<String> observed) implements Action {
             public Read {
                 observed = List.copyOf(observed);

@@ -7,12 +7,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The call and return events of a history in time order. The list is doubly linked, so that an operation can be removed ("lifted") and restored in constant time. A call sorts before a return with the same timestamp, which makes the two operations concurrent. An ambiguous operation has no return event.
+ * The call and return events of a history in time order. The list is doubly linked, so that an
+ * operation can be removed ("lifted") and restored in constant time. A call sorts before a return
+ * with the same timestamp, which makes the two operations concurrent. An ambiguous operation has no
+ * return event.
  */
 final class HistoryEventList {
-    /**
- * The call or the return of an operation.
- */
+    /** The call or the return of an operation. */
     static final class Event {
         private final int operationIndex;
         private final boolean call;
@@ -28,9 +29,7 @@ final class HistoryEventList {
             this.time = time;
         }
 
-        /**
- * Returns the operation's index in the history.
- */
+        /** Returns the operation's index in the history. */
         int operationIndex() {
             return operationIndex;
         }
@@ -39,16 +38,15 @@ final class HistoryEventList {
             return call;
         }
 
-        /**
- * Returns the number of return events before this return event.
- */
+        /** Returns the number of return events before this return event. */
         int rank() {
             return rank;
         }
 
         /**
- * Returns the next event. Must not be called on the tail sentinel; the search stops at a return event before it.
- */
+         * Returns the next event. Must not be called on the tail sentinel; the search stops at a
+         * return event before it.
+         */
         Event next() {
             if (next == null) {
                 throw new IllegalStateException("the search went past the end");
@@ -96,16 +94,12 @@ final class HistoryEventList {
         return remainingReturns > 0;
     }
 
-    /**
- * Returns the first remaining event, or the tail sentinel if all are lifted.
- */
+    /** Returns the first remaining event, or the tail sentinel if all are lifted. */
     Event first() {
         return head.next();
     }
 
-    /**
- * Removes a call and its return event.
- */
+    /** Removes a call and its return event. */
     void lift(Event call) {
         unlink(call);
         if (call.returnEvent != null) {
@@ -114,9 +108,7 @@ final class HistoryEventList {
         }
     }
 
-    /**
- * Restores an operation, which must be the most recently lifted one.
- */
+    /** Restores an operation, which must be the most recently lifted one. */
     void unlift(Event call) {
         if (call.returnEvent != null) {
             link(call.returnEvent);

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether the history of one object is linearizable. An operation whose response was lost may take effect at any time after its invocation, or never. The search is bounded; a history that exceeds the bound is {@link LinearizabilityVerdict.Undecided}, which is not a pass.
+ * Decides whether the history of one object is linearizable. An operation whose response was lost
+ * may take effect at any time after its invocation, or never. The search is bounded; a history that
+ * exceeds the bound is {@link LinearizabilityVerdict.Undecided}, which is not a pass.
+ *
  * @param <S> the model's state type
  * @param <A> the model's action type
  */
@@ -21,9 +24,11 @@ public final class LinearizabilityChecker<S, A> {
     private final long maxConfigurations;
 
     /**
- * Creates a checker.
- * @param maxConfigurations the maximum number of pairs of linearized operations and state to visit
- */
+     * Creates a checker.
+     *
+     * @param maxConfigurations the maximum number of pairs of linearized operations and state to
+     *     visit
+     */
     public LinearizabilityChecker(SequentialModel<S, A> model, long maxConfigurations) {
         this.model = model;
         this.maxConfigurations = maxConfigurations;
@@ -37,16 +42,12 @@ public final class LinearizabilityChecker<S, A> {
         return new Search(history).run();
     }
 
-    /**
- * A node of the search: the operations linearized so far and the resulting state.
- */
+    /** A node of the search: the operations linearized so far and the resulting state. */
     private record Configuration(BitSet linearized, Object state) {}
 
     private record Choice<S>(HistoryEventList.Event call, S previousState) {}
 
-    /**
- * A depth-first search for a linearization. Each instance runs once.
- */
+    /** A depth-first search for a linearization. Each instance runs once. */
     private final class Search {
         private final List<ClientOperation<A>> history;
         private final HistoryEventList events;
@@ -77,7 +78,8 @@ public final class LinearizabilityChecker<S, A> {
                 // were tried.
                 recordDeadEnd(event);
                 if (choices.isEmpty()) {
-                    return new LinearizabilityVerdict.NotLinearizable(linearizablePrefix, history.get(failingOperation));
+                    return new LinearizabilityVerdict.NotLinearizable(
+                            linearizablePrefix, history.get(failingOperation));
                 }
                 event = backtrack().next();
             }

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks a history of many objects one key at a time. The history is linearizable if each object's history is (Herlihy and Wing's locality; Horn and Kroening's P-compositionality), so the cost is the sum of the parts instead of their product.
+ * Checks a history of many objects one key at a time. The history is linearizable if each object's
+ * history is (Herlihy and Wing's locality; Horn and Kroening's P-compositionality), so the cost is
+ * the sum of the parts instead of their product.
+ *
  * @param <S> the state type of one object
  * @param <A> the model's action type
  */
@@ -16,10 +19,9 @@ public final class PerKeyChecker<S, A> {
         this.checker = checker;
     }
 
-    /**
- * Returns the verdict for each key that is not linearizable or is undecided.
- */
-    public Map<String, LinearizabilityVerdict> check(Map<String, List<ClientOperation<A>>> histories) {
+    /** Returns the verdict for each key that is not linearizable or is undecided. */
+    public Map<String, LinearizabilityVerdict> check(
+            Map<String, List<ClientOperation<A>>> histories) {
         Map<String, LinearizabilityVerdict> anomalies = new TreeMap<>();
         histories.forEach((key, history) -> {
             LinearizabilityVerdict verdict = checker.check(history);

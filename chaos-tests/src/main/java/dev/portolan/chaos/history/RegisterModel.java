@@ -3,27 +3,24 @@ package dev.portolan.chaos.history;
 import java.util.Optional;
 
 /**
- * The sequential model of a register with read, write and compare-and-set. The state is empty until the first write.
+ * The sequential model of a register with read, write and compare-and-set. The state is empty until
+ * the first write.
  */
-public final class RegisterModel implements SequentialModel<Optional<String>, RegisterModel.Action> {
-    /**
- * An operation on the register, with its result.
- */
+public final class RegisterModel
+        implements SequentialModel<Optional<String>, RegisterModel.Action> {
+    /** An operation on the register, with its result. */
     public sealed interface Action {
-        /**
- * Writes a value unconditionally.
- */
+        /** Writes a value unconditionally. */
         record Write(String value) implements Action {}
 
-        /**
- * Reads the value, which is empty if the register was never written.
- */
+        /** Reads the value, which is empty if the register was never written. */
         record Read(Optional<String> observed) implements Action {}
 
         /**
- * Writes a value if the register holds {@code expected}.
- * @param swapped the reported result; true if the response was lost
- */
+         * Writes a value if the register holds {@code expected}.
+         *
+         * @param swapped the reported result; true if the response was lost
+         */
         record CompareAndSet(Optional<String> expected, String value, boolean swapped)
                 implements Action {}
     }

@@ -13,7 +13,9 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.util.Optional;
 
 /**
- * The liveness checks on the state after a long quiet period: every replica that fits is placed, replicas have left ineligible members unless no other member has capacity, and no placement is orphaned. Node capacity is read from the member models, not from their reported status.
+ * The liveness checks on the state after a long quiet period: every replica that fits is placed,
+ * replicas have left ineligible members unless no other member has capacity, and no placement is
+ * orphaned. Node capacity is read from the member models, not from their reported status.
  */
 final class ConvergenceChecks {
     private final FederationState state;
@@ -21,7 +23,11 @@ final class ConvergenceChecks {
     private final ParsedObjectCache objectCache;
     private final SafetyInvariants invariants;
 
-    ConvergenceChecks(FederationState state, FleetModel fleet, ParsedObjectCache objectCache, SafetyInvariants invariants) {
+    ConvergenceChecks(
+            FederationState state,
+            FleetModel fleet,
+            ParsedObjectCache objectCache,
+            SafetyInvariants invariants) {
         this.state = state;
         this.fleet = fleet;
         this.objectCache = objectCache;
@@ -30,11 +36,13 @@ final class ConvergenceChecks {
 
     void check() {
         for (StoredObject template : state.list(ResourceType.DEPLOYMENTS, Namespace.NONE)) {
-            PolicyOracle.effectivePolicy(state, template.content()).ifPresent(policy -> checkWorkload(template, policy));
+            PolicyOracle.effectivePolicy(state, template.content())
+                    .ifPresent(policy -> checkWorkload(template, policy));
         }
         for (Placement placement : objectCache.placements(state)) {
             if (PolicyOracle.effectivePolicy(state, placement).isEmpty()) {
-                invariants.report(placement.key() + " still exists although its workload or policy is gone");
+                invariants.report(
+                        placement.key() + " still exists although its workload or policy is gone");
             }
         }
         for (MemberModel member : fleet.members()) {
@@ -99,12 +107,18 @@ final class ConvergenceChecks {
                 replicasToEvict += share;
             }
         }
-        boolean needsMoreReplicas = divided ? placedReplicas < placement.spec().replicas() : usedClusters == 0;
+        boolean needsMoreReplicas =
+                divided ? placedReplicas < placement.spec().replicas() : usedClusters == 0;
         for (MemberModel member : fleet.members()) {
             int share = SafetyInvariants.replicasOn(placement, member.name);
-            boolean withinMaxClusters = share > 0 || rule.maxClusters() == 0 || usedClusters < rule.maxClusters();
-            boolean needsReplicaHere = divided ? needsMoreReplicas : share < placement.spec().replicas();
-            if (needsReplicaHere && withinMaxClusters && allowsNewReplicas(policy, member) && hasCapacity(placement, member)) {
+            boolean withinMaxClusters =
+                    share > 0 || rule.maxClusters() == 0 || usedClusters < rule.maxClusters();
+            boolean needsReplicaHere =
+                    divided ? needsMoreReplicas : share < placement.spec().replicas();
+            if (needsReplicaHere
+                    && withinMaxClusters
+                    && allowsNewReplicas(policy, member)
+                    && hasCapacity(placement, member)) {
                 invariants.report(
                         "%s has %d of %d replicas placed and %d to evict, although %s has capacity for one more: %s"
                                 .formatted(
@@ -117,26 +131,34 @@ final class ConvergenceChecks {
             }
         }
         if (!needsMoreReplicas && replicasToEvict > 0) {
-            invariants.report(placement.key() + " remains on an ineligible member although it is fully placed elsewhere");
+            invariants.report(
+                    placement.key()
+                            + " remains on an ineligible member although it is fully placed"
+                            + " elsewhere");
         }
     }
 
     private boolean hasCapacity(Placement placement, MemberModel member) {
         ResourceVector podRequest = placement.spec().request();
         return member.nodes.stream().anyMatch(node -> node.free().covers(podRequest))
-                && invariants.unclaimedCapacity(state, member.name, Optional.empty()).covers(podRequest);
+                && invariants
+                        .unclaimedCapacity(state, member.name, Optional.empty())
+                        .covers(podRequest);
     }
 
     private boolean allowsNewReplicas(PlacementPolicy policy, MemberModel member) {
         return member.reachable
-                && objectCache.member(state, member.name)
-                        .filter(stored -> stored.isReady() && PolicyOracle.allowsNewReplicas(policy, stored))
+                && objectCache
+                        .member(state, member.name)
+                        .filter(stored ->
+                                stored.isReady() && PolicyOracle.allowsNewReplicas(policy, stored))
                         .isPresent();
     }
 
     private boolean allowsExistingReplicas(PlacementPolicy policy, MemberModel member) {
         return member.reachable
-                && objectCache.member(state, member.name)
+                && objectCache
+                        .member(state, member.name)
                         .filter(stored -> PolicyOracle.allowsExistingReplicas(policy, stored))
                         .isPresent();
     }

@@ -4,7 +4,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The kinds of fault that may occur in a simulation. The seed determines when and how often they do.
+ * The kinds of fault that may occur in a simulation. The seed determines when and how often they
+ * do.
  */
 public record EnabledFaults(Set<SimulatedFault> kinds) {
     public EnabledFaults {

@@ -3,7 +3,8 @@ package dev.portolan.chaos.simulation;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides at random whether a fault occurs at an injection point. No fault occurs after {@link #disable}.
+ * Decides at random whether a fault occurs at an injection point. No fault occurs after {@link
+ * #disable}.
  */
 final class FaultTrigger {
     private final EnabledFaults faults;
@@ -23,9 +24,7 @@ final class FaultTrigger {
         return disabled;
     }
 
-/**
- * Returns true with probability {@code 1 / oneIn} if this kind of fault is enabled.
- */
+    /** Returns true with probability {@code 1 / oneIn} if this kind of fault is enabled. */
     boolean fires(SimulatedFault kind, int oneIn) {
         return !disabled && faults.contains(kind) && random.nextInt(oneIn) == 0;
     }

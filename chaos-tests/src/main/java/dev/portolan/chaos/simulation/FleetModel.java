@@ -2,9 +2,9 @@ package dev.portolan.chaos.simulation;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.members.apply.MemberReplicaCounts;
 import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.DesiredState;
+import dev.portolan.members.apply.MemberReplicaCounts;
 import dev.portolan.members.apply.WorkloadMoveRule;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
@@ -31,12 +31,11 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * A model of all member clusters, which applies the committed placements to them and writes their status back. As in production, member status is written before placement status.
+ * A model of all member clusters, which applies the committed placements to them and writes their
+ * status back. As in production, member status is written before placement status.
  */
 final class FleetModel {
-    /**
- * The time after which an unreachable member is reported as not ready.
- */
+    /** The time after which an unreachable member is reported as not ready. */
     static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(15);
 
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(100);
@@ -62,9 +61,7 @@ final class FleetModel {
         this.random = random;
     }
 
-    /**
- * Starts applying placements and reporting status at random intervals.
- */
+    /** Starts applying placements and reporting status at random intervals. */
     void start() {
         clock.scheduleAfter(
                 Duration.ofMillis(500 + random.nextInt(2_000)),
@@ -88,9 +85,7 @@ final class FleetModel {
         writeSpec(member);
     }
 
-    /**
- * Writes a member's MemberCluster spec, including its taints, as an operator would.
- */
+    /** Writes a member's MemberCluster spec, including its taints, as an operator would. */
     void writeSpec(MemberModel member) {
         ResourceKey key = MemberCluster.key(member.name);
         ObjectNode root =
@@ -110,8 +105,8 @@ final class FleetModel {
         Map<ResourceKey, DesiredObject> intents =
                 DesiredState.of(placements, List.of(), store.state()::get).byKey();
         Map<ResourceKey, Placement> byTemplate = new TreeMap<>();
-        placements.forEach(
-                placement -> byTemplate.put(DesiredState.workloadKey(placement, List.of()), placement));
+        placements.forEach(placement ->
+                byTemplate.put(DesiredState.workloadKey(placement, List.of()), placement));
         for (MemberModel member : reachableMembers()) {
             Set<ResourceKey> keys = new TreeSet<>(member.templates());
             keys.addAll(byTemplate.keySet());
@@ -127,11 +122,13 @@ final class FleetModel {
         }
     }
 
-    private void apply(MemberModel member, DesiredObject desiredObject, Placement placement, Instant now) {
+    private void apply(
+            MemberModel member, DesiredObject desiredObject, Placement placement, Instant now) {
         ResourceKey key = desiredObject.key();
         Map<ClusterName, MemberReplicaCounts> copies = new TreeMap<>();
         for (MemberModel other : reachableMembers()) {
-            other.copy(key, now).ifPresent(memberReplicaCounts -> copies.put(other.name, memberReplicaCounts));
+            other.copy(key, now)
+                    .ifPresent(memberReplicaCounts -> copies.put(other.name, memberReplicaCounts));
         }
         int readyBefore = member.readyPods(key, now);
         int desiredReplicas = WorkloadMoveRule.replicasToRun(desiredObject, member.name, copies);
@@ -181,7 +178,11 @@ final class FleetModel {
             boolean lost = !now.isBefore(member.unreachableSince.plus(UNREACHABLE_AFTER));
             Condition unknown =
                     new Condition(
-                            MemberCluster.READY, "Unknown", "HeartbeatLost", "the member is unreachable", now);
+                            MemberCluster.READY,
+                            "Unknown",
+                            "HeartbeatLost",
+                            "the member is unreachable",
+                            now);
             return lost
                     ? new MemberCluster.Status(
                             unknown.mergeInto(previous.conditions()),
@@ -195,8 +196,12 @@ final class FleetModel {
                             previous.heartbeat())
                     : previous;
         }
-        Condition ready = Condition.of(MemberCluster.READY, true, "Answers", "the member is reachable", now);
-        boolean heartbeatDue = previous.heartbeat().map(lastHeartbeat -> !now.isBefore(lastHeartbeat.plus(HEARTBEAT_INTERVAL))).orElse(true);
+        Condition ready =
+                Condition.of(MemberCluster.READY, true, "Answers", "the member is reachable", now);
+        boolean heartbeatDue =
+                previous.heartbeat()
+                        .map(lastHeartbeat -> !now.isBefore(lastHeartbeat.plus(HEARTBEAT_INTERVAL)))
+                        .orElse(true);
         return new MemberCluster.Status(
                 ready.mergeInto(previous.conditions()),
                 "v1.34.1",

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * A scenario in which members join, workloads are placed, and members and nodes fail and recover, while users keep changing workloads and policies.
+ * A scenario in which members join, workloads are placed, and members and nodes fail and recover,
+ * while users keep changing workloads and policies.
  */
 public final class JoinPlaceLoseRecover implements SimulationScenario {
     private static final Duration JOIN_PHASE = Duration.ofSeconds(30);
@@ -52,7 +53,9 @@ public final class JoinPlaceLoseRecover implements SimulationScenario {
     }
 
     private static void makeUserChange(PlacementSimulation.World world) {
-        world.users().makeRandomChange(world.fleet().members().stream().map(member -> member.name).toList());
+        world.users()
+                .makeRandomChange(
+                        world.fleet().members().stream().map(member -> member.name).toList());
         world.clock().advance(Duration.ofMillis(world.random().nextInt(5_000)));
     }
 
@@ -95,7 +98,9 @@ public final class JoinPlaceLoseRecover implements SimulationScenario {
         if (faultTrigger.fires(SimulatedFault.MEMBERS_FAIL, 4) && member.reachable) {
             fail(world, member, random.nextBoolean());
             world.clock()
-                    .scheduleAfter(Duration.ofSeconds(random.nextInt(120)), () -> reconnect(world, member));
+                    .scheduleAfter(
+                            Duration.ofSeconds(random.nextInt(120)),
+                            () -> reconnect(world, member));
         }
         if (faultTrigger.fires(SimulatedFault.CAPACITY_CHANGES, 4)) {
             changeCapacity(world, member);
@@ -171,14 +176,16 @@ public final class JoinPlaceLoseRecover implements SimulationScenario {
         }
     }
 
-    private static void setTaints(PlacementSimulation.World world, MemberModel member, List<Taint> taints) {
+    private static void setTaints(
+            PlacementSimulation.World world, MemberModel member, List<Taint> taints) {
         member.taints = taints;
         world.fleet().writeSpec(member);
     }
 
     /**
- * Stops injecting faults and reconnects the members. One run in three leaves the first member as it is.
- */
+     * Stops injecting faults and reconnects the members. One run in three leaves the first member
+     * as it is.
+     */
     private static void recover(PlacementSimulation.World world) {
         world.faultTrigger().disable();
         List<MemberModel> members = world.fleet().members();

@@ -20,7 +20,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A model of a member cluster, reduced to the parts that affect placement. Pods are assigned to nodes first-fit and become ready after a short delay. A pod stays pending while no node has capacity.
+ * A model of a member cluster, reduced to the parts that affect placement. Pods are assigned to
+ * nodes first-fit and become ready after a short delay. A pod stays pending while no node has
+ * capacity.
  */
 final class MemberModel {
     static final List<String> PROVIDERS = List.of("aws", "azure", "onprem");
@@ -34,9 +36,7 @@ final class MemberModel {
     List<Taint> taints = List.of();
     boolean reachable = true;
 
-    /**
- * The start of the current outage, or {@link Instant#MAX} while the member is reachable.
- */
+    /** The start of the current outage, or {@link Instant#MAX} while the member is reachable. */
     Instant unreachableSince = Instant.MAX;
 
     private final Map<ResourceKey, Integer> desiredReplicas = new TreeMap<>();
@@ -47,9 +47,7 @@ final class MemberModel {
         this.provider = provider;
     }
 
-    /**
- * Returns the keys of all workloads propagated to this member.
- */
+    /** Returns the keys of all workloads propagated to this member. */
     Set<ResourceKey> templates() {
         return Set.copyOf(desiredReplicas.keySet());
     }
@@ -65,9 +63,7 @@ final class MemberModel {
         return (int) pods(template).filter(pod -> !pod.readyAt().isAfter(now)).count();
     }
 
-    /**
- * Returns the total requests of a workload's pods.
- */
+    /** Returns the total requests of a workload's pods. */
     ResourceVector observedUsage(ResourceKey template) {
         return pods(template)
                 .map(NodeModel.Pod::request)
@@ -75,8 +71,8 @@ final class MemberModel {
     }
 
     /**
- * Sets a workload's replica count, stops surplus pods, and starts as many missing pods as fit.
- */
+     * Sets a workload's replica count, stops surplus pods, and starts as many missing pods as fit.
+     */
     void scale(ResourceKey template, int replicas, ResourceVector request, Instant now) {
         desiredReplicas.put(template, replicas);
         int running = (int) pods(template).count();
@@ -96,9 +92,7 @@ final class MemberModel {
         nodes.forEach(node -> node.pods.removeIf(pod -> pod.template().equals(template)));
     }
 
-    /**
- * Drops all workloads and pods.
- */
+    /** Drops all workloads and pods. */
     void crash() {
         desiredReplicas.clear();
         nodes.forEach(node -> node.pods.clear());
@@ -115,9 +109,7 @@ final class MemberModel {
         peakAllocatable = peakAllocatable.max(allocatable());
     }
 
-    /**
- * Returns the largest allocatable amount that the member ever had, for each resource.
- */
+    /** Returns the largest allocatable amount that the member ever had, for each resource. */
     ResourceVector peakAllocatable() {
         return peakAllocatable;
     }
@@ -129,9 +121,7 @@ final class MemberModel {
     }
 
     List<NodeShape> nodeShapes() {
-        return nodes.stream()
-                .map(node -> new NodeShape(node.allocatable, node.free(), 1))
-                .toList();
+        return nodes.stream().map(node -> new NodeShape(node.allocatable, node.free(), 1)).toList();
     }
 
     MemberCluster.Spec spec() {
@@ -153,9 +143,7 @@ final class MemberModel {
                 .filter(pod -> pod.template().equals(template));
     }
 
-    /**
- * Stops the newest pod, so that unready pods go before ready ones, as in a ReplicaSet.
- */
+    /** Stops the newest pod, so that unready pods go before ready ones, as in a ReplicaSet. */
     private void stopNewestPod(ResourceKey template) {
         NodeModel.Pod newest =
                 pods(template).max(Comparator.comparing(NodeModel.Pod::readyAt)).orElseThrow();

@@ -9,17 +9,13 @@ import java.util.List;
 
 /** One node of a simulated member and the pods that run on it. */
 final class NodeModel {
-    /**
- * A pod of a propagated workload.
- */
+    /** A pod of a propagated workload. */
     record Pod(ResourceKey template, ResourceVector request, Instant readyAt) {}
 
     final ResourceVector allocatable;
     final List<Pod> pods = new ArrayList<>();
 
-    /**
- * The resources used by pods that Portolan does not manage.
- */
+    /** The resources used by pods that Portolan does not manage. */
     ResourceVector unmanagedUsage = ResourceVector.ZERO;
 
     NodeModel(ResourceVector allocatable) {

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A cache of parsed placements and member clusters, keyed by document identity, because a simulation reads the same objects many times. Not thread-safe.
+ * A cache of parsed placements and member clusters, keyed by document identity, because a
+ * simulation reads the same objects many times. Not thread-safe.
  */
 final class ParsedObjectCache {
     private final IdentityHashMap<Document, Placement> placements = new IdentityHashMap<>();

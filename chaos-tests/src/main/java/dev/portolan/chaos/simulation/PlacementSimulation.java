@@ -10,14 +10,13 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs a scenario from a seed, lets the system settle, and checks the invariants. A run uses one thread and no real clock or disk, so the same arguments give the same outcome.
+ * Runs a scenario from a seed, lets the system settle, and checks the invariants. A run uses one
+ * thread and no real clock or disk, so the same arguments give the same outcome.
  */
 public final class PlacementSimulation {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-    /**
- * Longer than every timer in the system: tolerations, retries and heartbeats.
- */
+    /** Longer than every timer in the system: tolerations, retries and heartbeats. */
     private static final Duration SETTLE_TIME = Duration.ofMinutes(6);
 
     private final PlacementDecider decider;
@@ -29,9 +28,11 @@ public final class PlacementSimulation {
     }
 
     /**
- * Creates a simulation.
- * @param checkCapacity whether the store checks commits against capacity; tests pass false to show that the invariant checks detect overcommitment
- */
+     * Creates a simulation.
+     *
+     * @param checkCapacity whether the store checks commits against capacity; tests pass false to
+     *     show that the invariant checks detect overcommitment
+     */
     PlacementSimulation(PlacementDecider decider, EnabledFaults faults, boolean checkCapacity) {
         this.decider = decider;
         this.faults = faults;
@@ -39,11 +40,12 @@ public final class PlacementSimulation {
     }
 
     /**
- * The result of one run.
- * @param decisions the number of committed placement decisions
- * @param violations a message for each violated invariant
- * @param history the trace of all events, in order
- */
+     * The result of one run.
+     *
+     * @param decisions the number of committed placement decisions
+     * @param violations a message for each violated invariant
+     * @param history the trace of all events, in order
+     */
     public record Outcome(
             String scenario,
             long seed,
@@ -68,7 +70,8 @@ public final class PlacementSimulation {
                     "placement does not converge: %d decisions in the quiet period"
                             .formatted(world.invariants.decisions() - decisionsBefore));
         }
-        new ConvergenceChecks(world.store.state(), world.fleet, world.objectCache, world.invariants).check();
+        new ConvergenceChecks(world.store.state(), world.fleet, world.objectCache, world.invariants)
+                .check();
         return new Outcome(
                 scenario.name(),
                 seed,
@@ -77,9 +80,7 @@ public final class PlacementSimulation {
                 world.trace.lines());
     }
 
-    /**
- * The components of one run, on which a scenario acts.
- */
+    /** The components of one run, on which a scenario acts. */
     public final class World {
         private final RandomGenerator random;
         private final SimulationClock clock = new SimulationClock(START);
@@ -139,9 +140,7 @@ public final class PlacementSimulation {
             return users;
         }
 
-        /**
- * Kills the leader and starts a new one from the stored state.
- */
+        /** Kills the leader and starts a new one from the stored state. */
         void changeLeader() {
             trace.add("the leader of term " + term + " is lost");
             leader.kill();

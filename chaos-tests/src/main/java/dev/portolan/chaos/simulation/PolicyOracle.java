@@ -14,14 +14,16 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * The semantics of placement policies as pure functions for the invariant checks, implemented independently of the scheduler.
+ * The semantics of placement policies as pure functions for the invariant checks, implemented
+ * independently of the scheduler.
  */
 final class PolicyOracle {
     private PolicyOracle() {}
 
     /**
- * Returns the policy that applies to an object: the one with the highest priority, with ties broken by name.
- */
+     * Returns the policy that applies to an object: the one with the highest priority, with ties
+     * broken by name.
+     */
     static Optional<PlacementPolicy> effectivePolicy(FederationState state, Document template) {
         return state.list(ResourceType.PLACEMENT_POLICIES, Namespace.NONE).stream()
                 .map(object -> PlacementPolicy.read(object.content()))
@@ -33,7 +35,8 @@ final class PolicyOracle {
     }
 
     static Optional<PlacementPolicy> effectivePolicy(FederationState state, Placement placement) {
-        return state.get(templateKey(placement)).flatMap(object -> effectivePolicy(state, object.content()));
+        return state.get(templateKey(placement))
+                .flatMap(object -> effectivePolicy(state, object.content()));
     }
 
     static ResourceKey templateKey(Placement placement) {
@@ -43,17 +46,13 @@ final class PolicyOracle {
                 placement.spec().workload().name());
     }
 
-    /**
- * Returns true if new replicas may be placed on a member, ignoring capacity and readiness.
- */
+    /** Returns true if new replicas may be placed on a member, ignoring capacity and readiness. */
     static boolean allowsNewReplicas(PlacementPolicy policy, MemberCluster member) {
         return policy.spec().clusterAffinity().allows(member)
                 && member.spec().taints().stream().allMatch(taint -> tolerates(policy, taint));
     }
 
-    /**
- * Returns true if replicas may stay on a member indefinitely, ignoring readiness.
- */
+    /** Returns true if replicas may stay on a member indefinitely, ignoring readiness. */
     static boolean allowsExistingReplicas(PlacementPolicy policy, MemberCluster member) {
         return policy.spec().clusterAffinity().allows(member)
                 && member.spec().taints().stream()

@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The safety invariants of placement, checked at every store change. The checks do their own accounting and use neither the store's capacity ledger nor the scheduler's filters. {@link ConvergenceChecks} checks the final state.
+ * The safety invariants of placement, checked at every store change. The checks do their own
+ * accounting and use neither the store's capacity ledger nor the scheduler's filters. {@link
+ * ConvergenceChecks} checks the final state.
  */
 final class SafetyInvariants {
     private final ParsedObjectCache objectCache;
@@ -34,9 +36,7 @@ final class SafetyInvariants {
         return List.copyOf(violations);
     }
 
-    /**
- * Returns the number of placement decisions committed so far.
- */
+    /** Returns the number of placement decisions committed so far. */
     int decisions() {
         return decisions;
     }
@@ -73,10 +73,11 @@ final class SafetyInvariants {
     }
 
     /**
- * Checks that scaling did not stop a workload's last ready pod.
- * @param stopped whether a ready pod was stopped
- * @param ready the number of ready pods left in all reachable members
- */
+     * Checks that scaling did not stop a workload's last ready pod.
+     *
+     * @param stopped whether a ready pod was stopped
+     * @param ready the number of ready pods left in all reachable members
+     */
     void onScaled(Placement placement, boolean stopped, int ready) {
         if (stopped && ready == 0 && placement.spec().replicas() > 0) {
             report("the last ready pod of " + placement.key() + " was stopped");
@@ -84,8 +85,9 @@ final class SafetyInvariants {
     }
 
     /**
- * Checks that an increased reservation fits in the capacity that other placements have not claimed.
- */
+     * Checks that an increased reservation fits in the capacity that other placements have not
+     * claimed.
+     */
     private void checkCapacity(
             Placement current,
             Optional<Placement> previous,
@@ -112,13 +114,17 @@ final class SafetyInvariants {
     }
 
     /**
- * Checks that policy, taints and readiness allowed new replicas on the cluster, at the revision that the decision was based on.
- */
+     * Checks that policy, taints and readiness allowed new replicas on the cluster, at the revision
+     * that the decision was based on.
+     */
     private void checkAllowed(Placement current, ClusterReplicas share) {
         var basis = states.floorEntry(current.spec().basedOn());
         if (basis == null) {
             report(
-                    current.key() + " is based on revision " + current.spec().basedOn() + ", which never existed");
+                    current.key()
+                            + " is based on revision "
+                            + current.spec().basedOn()
+                            + ", which never existed");
             return;
         }
         FederationState state = basis.getValue();
@@ -126,7 +132,11 @@ final class SafetyInvariants {
         Optional<MemberCluster> member = objectCache.member(state, share.cluster());
         if (policy.isEmpty() || member.isEmpty()) {
             report(
-                    current.key() + " was placed on " + share.cluster() + " without " + (policy.isEmpty() ? "a policy" : "a MemberCluster of that name"));
+                    current.key()
+                            + " was placed on "
+                            + share.cluster()
+                            + " without "
+                            + (policy.isEmpty() ? "a policy" : "a MemberCluster of that name"));
         } else if (!PolicyOracle.allowsNewReplicas(policy.get(), member.get())) {
             report(
                     "%s grew on %s, which %s does not allow or whose taints %s it does not tolerate"
@@ -141,14 +151,18 @@ final class SafetyInvariants {
     }
 
     /**
- * Returns a cluster's allocatable resources minus the usage of unmanaged pods and the claims of placements.
- * @param excluded a placement whose claim is not counted
- */
+     * Returns a cluster's allocatable resources minus the usage of unmanaged pods and the claims of
+     * placements.
+     *
+     * @param excluded a placement whose claim is not counted
+     */
     ResourceVector unclaimedCapacity(
             FederationState state, ClusterName cluster, Optional<ResourceKey> excluded) {
         ResourceVector free =
-                objectCache.member(state, cluster)
-                        .map(member -> member.status().allocatable().minus(member.status().foreign()))
+                objectCache
+                        .member(state, cluster)
+                        .map(member ->
+                                member.status().allocatable().minus(member.status().foreign()))
                         .orElse(ResourceVector.ZERO);
         for (Placement placement : objectCache.placements(state)) {
             if (!excluded.equals(Optional.of(placement.key()))) {

@@ -1,19 +1,19 @@
 package dev.portolan.chaos.simulation;
 
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.SchedulingLoop;
-import dev.portolan.scheduler.loop.step.SchedulingStep;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;
-import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.placement.PlacementPluginClient;
+import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.scheduler.loop.SchedulingLoop;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.step.SchedulingStep;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Drives one leader's scheduling loop in virtual time. Watch events arrive in order but delayed, and effects take time. As with the production driver, the loop waits while its effects are in flight.
+ * Drives one leader's scheduling loop in virtual time. Watch events arrive in order but delayed,
+ * and effects take time. As with the production driver, the loop waits while its effects are in
+ * flight.
  */
 final class SimulatedLeader {
     private static final int REFUSED_ONE_IN = 6;
@@ -64,9 +66,7 @@ final class SimulatedLeader {
         this.lastArrival = clock.now();
     }
 
-    /**
- * Begins the term and starts the loop from the stored state.
- */
+    /** Begins the term and starts the loop from the stored state. */
     void start() {
         store.beginTerm(term);
         FederationState state = store.state();
@@ -78,9 +78,7 @@ final class SimulatedLeader {
         runLoop();
     }
 
-    /**
- * Stops the loop. Requests that are already in flight still reach the store.
- */
+    /** Stops the loop. Requests that are already in flight still reach the store. */
     void kill() {
         killed = true;
     }
@@ -131,7 +129,9 @@ final class SimulatedLeader {
             pendingEvents.clear();
             return new SchedulingInput.Changed(events);
         }
-        return wakeAt.filter(time -> !time.isAfter(clock.now())).isPresent() ? new SchedulingInput.TimerFired() : null;
+        return wakeAt.filter(time -> !time.isAfter(clock.now())).isPresent()
+                ? new SchedulingInput.TimerFired()
+                : null;
     }
 
     private void execute(List<SchedulingEffect> effects) {
@@ -155,7 +155,8 @@ final class SimulatedLeader {
             case SchedulingEffect.Commit commit -> Optional.of(commit(commit));
             case SchedulingEffect.Delete delete -> remove(delete);
             case SchedulingEffect.WriteStatus status -> {
-                store.write(Write.update(status.key(), status.content(), status.expectedRevision()));
+                store.write(
+                        Write.update(status.key(), status.content(), status.expectedRevision()));
                 yield Optional.empty();
             }
             case SchedulingEffect.CallPlugin pluginCall ->
@@ -175,7 +176,8 @@ final class SimulatedLeader {
 
     private SchedulingInput commit(SchedulingEffect.Commit effect) {
         if (faultTrigger.fires(SimulatedFault.COMMITS_REFUSED, REFUSED_ONE_IN)) {
-            return new SchedulingInput.CommitCompleted(effect, new PlanCommitter.Refused(List.of()));
+            return new SchedulingInput.CommitCompleted(
+                    effect, new PlanCommitter.Refused(List.of()));
         }
         boolean lost = faultTrigger.fires(SimulatedFault.RESPONSES_LOST, LOST_ONE_IN);
         if (lost && random.nextBoolean()) {
@@ -190,7 +192,9 @@ final class SimulatedLeader {
     private Optional<SchedulingInput> remove(SchedulingEffect.Delete delete) {
         WriteOutcome outcome = store.write(Write.delete(delete.key(), delete.expectedRevision()));
         return outcome instanceof WriteOutcome.Conflict
-                ? Optional.of(new SchedulingInput.WriteFailed(delete.key(), "the placement was modified concurrently"))
+                ? Optional.of(
+                        new SchedulingInput.WriteFailed(
+                                delete.key(), "the placement was modified concurrently"))
                 : Optional.empty();
     }
 }

@@ -1,11 +1,11 @@
 package dev.portolan.chaos.simulation;
 
+import dev.portolan.control.state.CommandRequest;
+import dev.portolan.control.state.FederationState;
+import dev.portolan.control.state.RequestId;
+import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.control.state.StateTransition;
 import dev.portolan.control.state.StoreCommand;
-import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.RetentionLimits;
-import dev.portolan.control.state.CommandRequest;
-import dev.portolan.control.state.RequestId;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
@@ -24,7 +24,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The real state machine without Raft, with optional duplication of requests. Every change is traced and passed to the invariant checks before listeners see it.
+ * The real state machine without Raft, with optional duplication of requests. Every change is
+ * traced and passed to the invariant checks before listeners see it.
  */
 final class SimulatedStore {
     private static final int HISTORY_CHANGES = 200_000;
@@ -41,15 +42,15 @@ final class SimulatedStore {
             FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_CHANGES));
     private long sequence;
 
-    /**
- * A change of one object, and the state after the command that caused it.
- */
+    /** A change of one object, and the state after the command that caused it. */
     record Change(WatchEvent event, FederationState after) {}
 
     /**
- * Creates an empty store.
- * @param checkCapacity whether commits are checked against capacity; false makes the store faulty on purpose
- */
+     * Creates an empty store.
+     *
+     * @param checkCapacity whether commits are checked against capacity; false makes the store
+     *     faulty on purpose
+     */
     SimulatedStore(
             SimulationClock clock,
             SimulationTrace trace,
@@ -78,7 +79,8 @@ final class SimulatedStore {
     }
 
     WriteOutcome write(Write write) {
-        return ((StoreResult.WriteResult) apply(new StoreCommand.Transact(List.of(write)))).outcome();
+        return ((StoreResult.WriteResult) apply(new StoreCommand.Transact(List.of(write))))
+                .outcome();
     }
 
     /** Creates or replaces an object, whatever its revision. */
@@ -98,7 +100,8 @@ final class SimulatedStore {
     }
 
     private StoreResult apply(StoreCommand command) {
-        CommandRequest request = new CommandRequest(new RequestId("simulation", ++sequence), command);
+        CommandRequest request =
+                new CommandRequest(new RequestId("simulation", ++sequence), command);
         StoreResult result = apply(request);
         if (faultTrigger.fires(SimulatedFault.REQUESTS_REPEATED, REPEATED_ONE_IN)) {
             clock.scheduleAfter(Duration.ofMillis(random.nextInt(2_000)), () -> apply(request));

@@ -7,9 +7,9 @@ import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.policy.LatencyRule;
-import dev.portolan.model.policy.RescheduleTriggers;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.policy.RescheduleTriggers;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.policy.ScoreWeights;
 import dev.portolan.model.policy.Toleration;
@@ -28,9 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/**
- * A model of users who create, change and delete workloads and policies at random.
- */
+/** A model of users who create, change and delete workloads and policies at random. */
 final class SimulatedUsers {
     static final String TAINT_KEY = "reserved";
 
@@ -75,8 +73,9 @@ final class SimulatedUsers {
     }
 
     /**
- * Returns a new version of a Deployment. Its resource requests depend only on its number, while its replicas and group label vary.
- */
+     * Returns a new version of a Deployment. Its resource requests depend only on its number, while
+     * its replicas and group label vary.
+     */
     private Document deployment(int number) {
         String name = "w" + number;
         int cpuMillis = 250 * (1 + (number * 7) % 9);
@@ -95,7 +94,9 @@ final class SimulatedUsers {
                                 .formatted(
                                         name,
                                         random.nextInt(GROUPS),
-                                        calledWorkload == number || calledWorkload % 2 == 0 ? "" : "w" + calledWorkload,
+                                        calledWorkload == number || calledWorkload % 2 == 0
+                                                ? ""
+                                                : "w" + calledWorkload,
                                         random.nextInt(8),
                                         cpuMillis,
                                         256 + 128 * (number % 5)));
@@ -193,7 +194,11 @@ final class SimulatedUsers {
                         Optional.of((long) (5 + random.nextInt(60))));
         Toleration reserved =
                 new Toleration(
-                        TAINT_KEY, Toleration.Operator.Exists, "", Optional.empty(), Optional.empty());
+                        TAINT_KEY,
+                        Toleration.Operator.Exists,
+                        "",
+                        Optional.empty(),
+                        Optional.empty());
         return random.nextInt(3) == 0 ? List.of(unreachable, reserved) : List.of(unreachable);
     }
 

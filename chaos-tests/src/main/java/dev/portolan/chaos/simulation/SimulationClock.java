@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The simulation's clock and timer queue: {@link VirtualTime} expressed as {@link Instant}s. Not thread-safe.
+ * The simulation's clock and timer queue: {@link VirtualTime} expressed as {@link Instant}s. Not
+ * thread-safe.
  */
 final class SimulationClock {
     private final Instant start;
@@ -20,9 +21,7 @@ final class SimulationClock {
         return start.plusNanos(time.now());
     }
 
-    /**
- * Schedules a task. A time in the past means as soon as possible.
- */
+    /** Schedules a task. A time in the past means as soon as possible. */
     void scheduleAt(Instant dueAt, Runnable task) {
         time.scheduleAt(Duration.between(start, dueAt).toNanos(), task);
     }
@@ -31,9 +30,7 @@ final class SimulationClock {
         time.scheduleAfter(delay.toNanos(), task);
     }
 
-    /**
- * Advances the clock and runs every task that becomes due.
- */
+    /** Advances the clock and runs every task that becomes due. */
     void advance(Duration duration) {
         time.advance(duration.toNanos());
     }

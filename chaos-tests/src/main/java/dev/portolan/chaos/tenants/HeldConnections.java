@@ -25,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The attacks that hold connections open: unread watches and incomplete request headers. Not thread-safe.
+ * The attacks that hold connections open: unread watches and incomplete request headers. Not
+ * thread-safe.
  */
 final class HeldConnections implements AutoCloseable {
     private static final int WATCHES = 1_000;
@@ -83,8 +84,9 @@ final class HeldConnections implements AutoCloseable {
     }
 
     /**
- * Sends an incomplete header on a new connection, and checks that the server has closed such connections that are older than {@link #MAX_HEADER_TIME}.
- */
+     * Sends an incomplete header on a new connection, and checks that the server has closed such
+     * connections that are older than {@link #MAX_HEADER_TIME}.
+     */
     void sendPartialHeader(int port) throws IOException {
         Socket socket =
                 federation
@@ -98,7 +100,9 @@ final class HeldConnections implements AutoCloseable {
                 > MAX_HEADER_TIME.toNanos()) {
             if (isOpen(partialRequests.remove().socket())) {
                 throw new IllegalStateException(
-                        "a connection with an incomplete header is still open after " + MAX_HEADER_TIME.toSeconds() + " s");
+                        "a connection with an incomplete header is still open after "
+                                + MAX_HEADER_TIME.toSeconds()
+                                + " s");
             }
         }
     }

@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The attacking tenant. Runs every attack in a loop without pauses, on its own thread, and checks each response. A throttled request is retried until the server processes it, so a 429 never counts as a defence against the input itself.
+ * The attacking tenant. Runs every attack in a loop without pauses, on its own thread, and checks
+ * each response. A throttled request is retried until the server processes it, so a 429 never
+ * counts as a defence against the input itself.
  */
 final class HostileTenant implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostileTenant.class);
@@ -162,8 +164,9 @@ final class HostileTenant implements AutoCloseable {
     }
 
     /**
- * Runs one attack and reports an unexpected outcome. The first round always completes, so that even a short run tries every attack.
- */
+     * Runs one attack and reports an unexpected outcome. The first round always completes, so that
+     * even a short run tries every attack.
+     */
     private void attack(String name, Attack attack) throws InterruptedException {
         if (stopping && round > 0) {
             return;
@@ -206,8 +209,9 @@ final class HostileTenant implements AutoCloseable {
     }
 
     /**
- * Checks that admission rejects oversized workloads, then sends the scheduling loop a backlog of the largest accepted ones.
- */
+     * Checks that admission rejects oversized workloads, then sends the scheduling loop a backlog
+     * of the largest accepted ones.
+     */
     private void hugeWorkloads() throws IOException, InterruptedException {
         var overflowing = TenantObject.deployment(ATTACKER, "overflow", "100000", "9e15");
         client.create(overflowing).expect(422).expectBodyContains("cpu must be between");

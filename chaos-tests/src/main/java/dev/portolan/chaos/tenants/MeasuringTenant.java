@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The well-behaved tenant. Five times a second it updates a ConfigMap, then creates a Deployment, waits for its Placement and deletes it. It never retries. Write latency is measured from the time the round was due, to avoid coordinated omission.
+ * The well-behaved tenant. Five times a second it updates a ConfigMap, then creates a Deployment,
+ * waits for its Placement and deletes it. It never retries. Write latency is measured from the time
+ * the round was due, to avoid coordinated omission.
  */
 final class MeasuringTenant {
     static final Duration INTERVAL = Duration.ofMillis(200);
@@ -80,7 +82,9 @@ final class MeasuringTenant {
                 client.create(deployment).expect(201).json().text("metadata", "resourceVersion");
         client.watchUntil(PLACEMENTS, revision, placement);
         long nanos = System.nanoTime() - startNanos;
-        client.get(PLACEMENTS + "/" + placement).expect(200).expectBodyContains("\"reason\":\"Placed\"");
+        client.get(PLACEMENTS + "/" + placement)
+                .expect(200)
+                .expectBodyContains("\"reason\":\"Placed\"");
         client.delete(deployment.path()).expect(200);
         return nanos;
     }

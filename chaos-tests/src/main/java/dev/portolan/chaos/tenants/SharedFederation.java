@@ -7,9 +7,9 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
+import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.cluster.SimulatedMemberSpec;
 import dev.portolan.simulator.network.CloudRegion;
 
@@ -65,8 +65,12 @@ final class SharedFederation implements AutoCloseable {
 
     SharedFederation(Path directory) throws IOException {
         this.directory = directory;
-        var _ = CertificateAuthority.loadOrCreate(directory.resolve("pki"), "portolan", InstantSource.system());
-        tls = Pem.sslContextTrusting("the authority", Files.readString(directory.resolve("pki/ca.crt")));
+        var _ =
+                CertificateAuthority.loadOrCreate(
+                        directory.resolve("pki"), "portolan", InstantSource.system());
+        tls =
+                Pem.sslContextTrusting(
+                        "the authority", Files.readString(directory.resolve("pki/ca.crt")));
         for (String user : List.of(ADMINISTRATOR, ATTACKER, ACCOMPLICE, VICTIM)) {
             String token = UUID.randomUUID().toString();
             Files.writeString(directory.resolve(user + ".token"), token);
@@ -83,7 +87,8 @@ final class SharedFederation implements AutoCloseable {
         }
         fleet =
                 SimulatedFleet.start(
-                        new SimulatedFleetSpec(MEMBER_NETWORK, false, LOCATION, List.of(member(1), member(2))),
+                        new SimulatedFleetSpec(
+                                MEMBER_NETWORK, false, LOCATION, List.of(member(1), member(2))),
                         directory.resolve("members"),
                         vertx,
                         InstantSource.system(),
@@ -115,9 +120,7 @@ final class SharedFederation implements AutoCloseable {
         return grpcPorts.get(turn % NODES);
     }
 
-    /**
- * Returns a message for each daemon that has exited.
- */
+    /** Returns a message for each daemon that has exited. */
     List<String> exitedNodes() {
         return IntStream.range(0, daemons.size())
                 .filter(node -> !daemons.get(node).isAlive())
@@ -203,7 +206,9 @@ final class SharedFederation implements AutoCloseable {
         create(cluster);
         awaitOnAllNodes(
                 cluster.path(),
-                document -> MemberCluster.read(document).isReady() && document.has("status", "nodeShapes"));
+                document ->
+                        MemberCluster.read(document).isReady()
+                                && document.has("status", "nodeShapes"));
     }
 
     private void addTenants() throws IOException, InterruptedException {
@@ -253,7 +258,9 @@ final class SharedFederation implements AutoCloseable {
                 TenantClient.Response response = client(ADMINISTRATOR).get(path);
                 lastResponse = response.toString();
                 confirmed =
-                        response.status() == 200 && condition.test(response.json()) ? confirmed + 1 : 0;
+                        response.status() == 200 && condition.test(response.json())
+                                ? confirmed + 1
+                                : 0;
             } catch (IOException e) {
                 lastResponse = e.toString();
                 confirmed = 0;

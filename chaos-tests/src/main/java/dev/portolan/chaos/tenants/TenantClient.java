@@ -15,15 +15,11 @@ import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
-/**
- * One user's API client, which sends its requests to the nodes round-robin. Not thread-safe.
- */
+/** One user's API client, which sends its requests to the nodes round-robin. Not thread-safe. */
 final class TenantClient implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /**
- * Far shorter than any Retry-After, which an attacker would ignore.
- */
+    /** Far shorter than any Retry-After, which an attacker would ignore. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     private static final Duration MAX_THROTTLING = Duration.ofMinutes(2);
@@ -56,8 +52,7 @@ final class TenantClient implements AutoCloseable {
         void expectBodyContains(String text) {
             if (!body.contains(text)) {
                 throw new IllegalStateException(
-                        "expected \"%s\" in %s"
-                                .formatted(text, MessageText.abbreviate(body, 300)));
+                        "expected \"%s\" in %s".formatted(text, MessageText.abbreviate(body, 300)));
             }
         }
     }
@@ -115,8 +110,9 @@ final class TenantClient implements AutoCloseable {
     }
 
     /**
- * Watches a collection from a revision until a line contains {@code text}, for at most {@link #TIMEOUT}.
- */
+     * Watches a collection from a revision until a line contains {@code text}, for at most {@link
+     * #TIMEOUT}.
+     */
     void watchUntil(String collection, String revision, String text)
             throws IOException, InterruptedException {
         String path =

@@ -1,7 +1,7 @@
 package dev.portolan.chaos.tenants;
 
-import dev.portolan.chaos.control.GitCommit;
 import dev.portolan.chaos.control.DirectoryTrees;
+import dev.portolan.chaos.control.GitCommit;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,7 +27,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "tenants",
         description =
-                "One tenant attacks three daemons; exit code 1 if a node exits, an attack succeeds, or another tenant is affected.")
+                "One tenant attacks three daemons; exit code 1 if a node exits, an attack succeeds,"
+                        + " or another tenant is affected.")
 public final class TenantsChaos implements Callable<Integer> {
     private static final String HEADER =
             "outcome\tseconds\tattacks\tthrottled\tquiet_samples\tattack_samples"
@@ -108,7 +109,8 @@ public final class TenantsChaos implements Callable<Integer> {
         attacker.runs().forEach((name, count) -> print("%6d x %s".formatted(count, name)));
         if (quiet.writeP99Millis() > MeasuringTenant.INTERVAL.toMillis()) {
             findings.add(
-                    "the quiet phase missed its request rate and is not a valid baseline; run longer, on an idle machine");
+                    "the quiet phase missed its request rate and is not a valid baseline; run"
+                            + " longer, on an idle machine");
         }
         checkSlowdown("write", quiet.writeP99Millis(), attacked.writeP99Millis());
         checkSlowdown("placement", quiet.placementP99Millis(), attacked.placementP99Millis());

@@ -6,9 +6,7 @@ import java.io.IOException;
 import java.util.Random;
 
 class ApiFuzzTargetTest {
-    /**
- * A short run without coverage guidance. The target throws if it finds a bug.
- */
+    /** A short run without coverage guidance. The target throws if it finds a bug. */
     @Test
     void findsNothingWithRandomInputs() throws IOException {
         ApiFuzzTarget.fuzzerInitialize();

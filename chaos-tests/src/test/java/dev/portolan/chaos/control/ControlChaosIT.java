@@ -20,7 +20,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A short version of {@code portolan chaos control}: two power cuts, two deposed leaders and four other faults.
+ * A short version of {@code portolan chaos control}: two power cuts, two deposed leaders and four
+ * other faults.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class ControlChaosIT {
@@ -56,11 +57,13 @@ class ControlChaosIT {
     @Test
     void detectsDataLossAfterPowerCutWhenSyncsAreIgnored() throws Exception {
         requirePrograms(FaultKind.POWER_CUT);
-        RoundResult result = new ChaosRound(FaultKind.POWER_CUT, 2, scratch, library).withIgnoredSyncs().run();
+        RoundResult result =
+                new ChaosRound(FaultKind.POWER_CUT, 2, scratch, library).withIgnoredSyncs().run();
 
         assertThat(result.anomalies())
                 .anySatisfy(anomaly -> assertThat(anomaly).contains("lost acknowledged writes"))
-                .anySatisfy(anomaly -> assertThat(anomaly).contains("not shown to be linearizable"));
+                .anySatisfy(
+                        anomaly -> assertThat(anomaly).contains("not shown to be linearizable"));
     }
 
     private static void requirePrograms(FaultKind kind) {

@@ -15,9 +15,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 
-/**
- * Tests the proxies with an echo server as node 1 and its client as node 2.
- */
+/** Tests the proxies with an echo server as node 1 and its client as node 2. */
 class ProxyNetworkIT {
     private static final int READ_TIMEOUT_MILLIS = 300;
 
@@ -28,10 +26,14 @@ class ProxyNetworkIT {
     @BeforeEach
     void connect() throws IOException {
         network = new ProxyNetwork();
-        echoServer = new ServerSocket(network.raftAddress(1).port(), 1, InetAddress.getLoopbackAddress());
+        echoServer =
+                new ServerSocket(
+                        network.raftAddress(1).port(), 1, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().start(this::echo);
         client = new Socket();
-        client.connect(new InetSocketAddress(network.peerAddress(2, 1).host(), network.peerAddress(2, 1).port()));
+        client.connect(
+                new InetSocketAddress(
+                        network.peerAddress(2, 1).host(), network.peerAddress(2, 1).port()));
         client.setSoTimeout(READ_TIMEOUT_MILLIS);
     }
 
@@ -74,7 +76,9 @@ class ProxyNetworkIT {
         client.close();
         network.block(1, 2);
         client = new Socket();
-        client.connect(new InetSocketAddress(network.peerAddress(2, 1).host(), network.peerAddress(2, 1).port()));
+        client.connect(
+                new InetSocketAddress(
+                        network.peerAddress(2, 1).host(), network.peerAddress(2, 1).port()));
         client.setSoTimeout(READ_TIMEOUT_MILLIS);
 
         assertThatThrownBy(() -> roundTrip(1)).isInstanceOf(SocketTimeoutException.class);

@@ -35,7 +35,8 @@ class RoundVerifierTest {
 
         assertThat(anomalies(Map.of()))
                 .hasSize(2)
-                .allSatisfy(anomaly -> assertThat(anomaly).contains("lost acknowledged writes (1)"));
+                .allSatisfy(
+                        anomaly -> assertThat(anomaly).contains("lost acknowledged writes (1)"));
     }
 
     @Test

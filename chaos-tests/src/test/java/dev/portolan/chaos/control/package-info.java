@@ -1,6 +1,4 @@
-/**
- * Short fault injection runs against the control store, and tests of the harness itself.
- */
+/** Short fault injection runs against the control store, and tests of the harness itself. */
 @NullMarked
 package dev.portolan.chaos.control;
 

@@ -26,11 +26,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Tests the preloaded library in isolation: a child process changes files and exits, and the test then cuts the power.
+ * Tests the preloaded library in isolation: a child process changes files and exits, and the test
+ * then cuts the power.
  */
 class FaultyDiskIT {
-    private static final PowerCut WORST_CASE = PowerCut.losingAll(EntryDurability.SYNCED_WITH_DIRECTORY);
-    private static final PowerCut JOURNALED = PowerCut.losingAll(EntryDurability.SYNCED_WITH_ANY_SYNC);
+    private static final PowerCut WORST_CASE =
+            PowerCut.losingAll(EntryDurability.SYNCED_WITH_DIRECTORY);
+    private static final PowerCut JOURNALED =
+            PowerCut.losingAll(EntryDurability.SYNCED_WITH_ANY_SYNC);
 
     private static Optional<PreloadLibrary> library = Optional.empty();
 
@@ -47,13 +50,16 @@ class FaultyDiskIT {
     void createDisk() throws IOException {
         ExternalPrograms.require("gcc");
         assumeTrue(library.isPresent(), "simulated power cuts need Linux");
-        disk = FaultyDisk.create(library.orElseThrow(), scratch.resolve("disk"), scratch.resolve("side"));
+        disk =
+                FaultyDisk.create(
+                        library.orElseThrow(), scratch.resolve("disk"), scratch.resolve("side"));
         root = disk.directory();
     }
 
     @Test
     void keepsSyncedWritesAndLosesLaterOnes() throws Exception {
-        runScript("write a 0 synced", "sync a", "sync .", "write a 3 LOST", "write a 7 -and-longer");
+        runScript(
+                "write a 0 synced", "sync a", "sync .", "write a 3 LOST", "write a 7 -and-longer");
 
         assertThat(Files.readString(root.resolve("a"))).isEqualTo("synLOST-and-longer");
         assertThat(disk.cutPower(WORST_CASE)).isEqualTo(new RollbackSummary(1, 1, 0));
@@ -169,7 +175,9 @@ class FaultyDiskIT {
                         .toArray(String[]::new);
         runScript("fill a 0", "fill a " + 40 * 4096, "sync a", "sync .");
         runScript(steps);
-        disk.cutPower(PowerCut.losingSome(EntryDurability.SYNCED_WITH_DIRECTORY, new SplittableRandom(1)));
+        disk.cutPower(
+                PowerCut.losingSome(
+                        EntryDurability.SYNCED_WITH_DIRECTORY, new SplittableRandom(1)));
 
         String content = Files.readString(root.resolve("a"), StandardCharsets.ISO_8859_1);
         long survived =
@@ -194,7 +202,8 @@ class FaultyDiskIT {
     void losesDataOfFailedSyncEvenIfLaterSyncSucceeds() throws Exception {
         runScript("write a 0 synced", "sync a", "sync .");
         disk.failSyncs();
-        assertThat(runScript("write a 0 failed", "sync a")).startsWith("failed: Input/output error");
+        assertThat(runScript("write a 0 failed", "sync a"))
+                .startsWith("failed: Input/output error");
         disk.clearFaults();
         runScript("sync a");
         disk.cutPower(WORST_CASE);
@@ -239,7 +248,12 @@ class FaultyDiskIT {
     }
 
     private static String testClasses() throws Exception {
-        return Path.of(FileScriptProcess.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+        return Path.of(
+                        FileScriptProcess.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .toURI())
                 .toString();
     }
 

@@ -12,7 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 
 /**
- * The child process of {@link FaultyDiskIT}. Runs one file operation per argument, such as {@code write a 0 text}, and then halts without cleanup.
+ * The child process of {@link FaultyDiskIT}. Runs one file operation per argument, such as {@code
+ * write a 0 text}, and then halts without cleanup.
  */
 final class FileScriptProcess {
     private FileScriptProcess() {}

@@ -10,9 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * A short version of {@code portolan chaos dns}.
- */
+/** A short version of {@code portolan chaos dns}. */
 class FuzzedServerIT {
     private static final int PACKETS = 30_000;
 

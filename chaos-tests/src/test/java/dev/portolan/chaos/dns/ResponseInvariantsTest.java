@@ -11,9 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.HexFormat;
 import java.util.List;
 
-/**
- * Tests each invariant with a response that has a single defect.
- */
+/** Tests each invariant with a response that has a single defect. */
 class ResponseInvariantsTest {
     private static final byte[] QUERY = hex("1234 0100 0001 0000 0000 0000 0161 00 0001 0001");
     private static final byte[] RESPONSE = hex("1234 8100 0001 0000 0000 0000 0161 00 0001 0001");
@@ -21,7 +19,8 @@ class ResponseInvariantsTest {
 
     @Test
     void acceptsValidResponse() {
-        assertThat(ResponseInvariants.findViolation(QUERY, DnsTransport.UDP, List.of(RESPONSE))).isEmpty();
+        assertThat(ResponseInvariants.findViolation(QUERY, DnsTransport.UDP, List.of(RESPONSE)))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -39,16 +38,24 @@ class ResponseInvariantsTest {
                     1234 8100 0001 0000 0000 0001 0161 00 0001 0001 00 0029 04d0 00000000 0000, unsolicited OPT
                     """)
     void detectsDefectInResponse(String response, String expectedMessage) {
-        assertThat(ResponseInvariants.findViolation(QUERY, DnsTransport.UDP, List.of(hex(response))))
+        assertThat(
+                        ResponseInvariants.findViolation(
+                                QUERY, DnsTransport.UDP, List.of(hex(response))))
                 .hasValueSatisfying(violation -> assertThat(violation).contains(expectedMessage));
     }
 
     @Test
     void requiresOneResponsePerQueryAndNoneToAResponse() {
-        assertThat(ResponseInvariants.findViolation(RESPONSE, DnsTransport.UDP, List.of(RESPONSE))).isPresent();
-        assertThat(ResponseInvariants.findViolation(RESPONSE, DnsTransport.UDP, List.of())).isEmpty();
-        assertThat(ResponseInvariants.findViolation(QUERY, DnsTransport.UDP, List.of())).isPresent();
-        assertThat(ResponseInvariants.findViolation(QUERY, DnsTransport.UDP, List.of(RESPONSE, RESPONSE))).isPresent();
+        assertThat(ResponseInvariants.findViolation(RESPONSE, DnsTransport.UDP, List.of(RESPONSE)))
+                .isPresent();
+        assertThat(ResponseInvariants.findViolation(RESPONSE, DnsTransport.UDP, List.of()))
+                .isEmpty();
+        assertThat(ResponseInvariants.findViolation(QUERY, DnsTransport.UDP, List.of()))
+                .isPresent();
+        assertThat(
+                        ResponseInvariants.findViolation(
+                                QUERY, DnsTransport.UDP, List.of(RESPONSE, RESPONSE)))
+                .isPresent();
     }
 
     @Test
@@ -56,15 +63,21 @@ class ResponseInvariantsTest {
         byte[] largeResponse = responseWithRdata(600);
         byte[] ednsQuery = hex("1234 0100 0001 0000 0000 0001 0161 00 0001 0001" + OPT);
 
-        assertThat(ResponseInvariants.findViolation(QUERY, DnsTransport.UDP, List.of(largeResponse)))
+        assertThat(
+                        ResponseInvariants.findViolation(
+                                QUERY, DnsTransport.UDP, List.of(largeResponse)))
                 .hasValueSatisfying(violation -> assertThat(violation).contains("512 are allowed"));
-        assertThat(ResponseInvariants.findViolation(QUERY, DnsTransport.TCP, List.of(largeResponse))).isEmpty();
-        assertThat(ResponseInvariants.findViolation(ednsQuery, DnsTransport.UDP, List.of(largeResponse))).isEmpty();
+        assertThat(
+                        ResponseInvariants.findViolation(
+                                QUERY, DnsTransport.TCP, List.of(largeResponse)))
+                .isEmpty();
+        assertThat(
+                        ResponseInvariants.findViolation(
+                                ednsQuery, DnsTransport.UDP, List.of(largeResponse)))
+                .isEmpty();
     }
 
-    /**
- * Returns the valid response with one added record of an unknown type.
- */
+    /** Returns the valid response with one added record of an unknown type. */
     private static byte[] responseWithRdata(int length) {
         byte[] header = RESPONSE.clone();
         header[7] = 1;

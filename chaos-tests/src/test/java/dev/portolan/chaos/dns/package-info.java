@@ -1,6 +1,4 @@
-/**
- * A short DNS fuzzing run, and tests that the response checks detect violations.
- */
+/** A short DNS fuzzing run, and tests that the response checks detect violations. */
 @NullMarked
 package dev.portolan.chaos.dns;
 

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 /**
- * Tests that an annotation on a member cluster adopts the workloads that a lost control cluster left there. The test creates those objects itself, because other tests share the control cluster.
+ * Tests that an annotation on a member cluster adopts the workloads that a lost control cluster
+ * left there. The test creates those objects itself, because other tests share the control cluster.
  */
 @EndToEnd
 class AdoptionIT {
@@ -37,7 +38,9 @@ class AdoptionIT {
                 labels: {portolan.dev/federation: lost}, \
                 annotations: {portolan.dev/revision: "999999999", portolan.dev/term: "9999"}\
                 """;
-        alpha.apply(deployment("web", 2, ownershipMetadata) + deployment("forgotten", 0, ownershipMetadata));
+        alpha.apply(
+                deployment("web", 2, ownershipMetadata)
+                        + deployment("forgotten", 0, ownershipMetadata));
         alpha.run("rollout", "status", "deployment/web", "--timeout=2m");
         List<String> pods = namespace.inMembers("get", "pods", "-o=name");
 

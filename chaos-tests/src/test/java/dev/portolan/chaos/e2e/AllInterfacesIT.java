@@ -19,7 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tests kubectl, gRPC and DNS together, while first the leader and then a member cluster lose power.
+ * Tests kubectl, gRPC and DNS together, while first the leader and then a member cluster lose
+ * power.
  */
 @EndToEnd
 class AllInterfacesIT {
@@ -145,9 +146,11 @@ class AllInterfacesIT {
     }
 
     /**
- * Starts {@link PlaceAndWatch}. The client connects to the leader first, so losing the leader breaks its watch.
- */
-    private Process startGrpcClient(Path output, int leader, List<Integer> others) throws IOException {
+     * Starts {@link PlaceAndWatch}. The client connects to the leader first, so losing the leader
+     * breaks its watch.
+     */
+    private Process startGrpcClient(Path output, int leader, List<Integer> others)
+            throws IOException {
         Path data = federation.controlKubeconfig(1).getParent();
         List<String> command =
                 federation.inLabNetwork(
@@ -172,8 +175,9 @@ class AllInterfacesIT {
     }
 
     /**
- * Sets and returns the Service's load balancer address. The lab has no load balancer controller, so this uses a node address, which kube-proxy serves.
- */
+     * Sets and returns the Service's load balancer address. The lab has no load balancer
+     * controller, so this uses a node address, which kube-proxy serves.
+     */
     private String provideLoadBalancer(String name) {
         LabKubectl member = federation.member(name).in(NAMESPACE);
         String address =

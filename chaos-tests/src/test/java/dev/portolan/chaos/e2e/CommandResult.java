@@ -13,9 +13,7 @@ import java.util.List;
 record CommandResult(List<String> command, int exitCode, String out, String err) {
     private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
-    /**
- * Runs a command with {@code input} as its standard input, and waits for it to exit.
- */
+    /** Runs a command with {@code input} as its standard input, and waits for it to exit. */
     static CommandResult run(List<String> command, String input) {
         try {
             Path in = Files.writeString(Files.createTempFile("e2e", ".in"), input);

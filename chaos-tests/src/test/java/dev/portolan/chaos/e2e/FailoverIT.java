@@ -19,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Tests when replicas fail over and when they stay, with six replicas on three members and a policy that fails over without delay.
+ * Tests when replicas fail over and when they stay, with six replicas on three members and a policy
+ * that fails over without delay.
  */
 @EndToEnd
 class FailoverIT {
@@ -129,7 +130,8 @@ class FailoverIT {
         lost.forEach(member -> federation.lab("cut", member));
         try {
             lost.forEach(member ->
-                    awaitConditionWithoutFailover(member, "Serving", "Unknown MostMembersLost 2 of 3"));
+                    awaitConditionWithoutFailover(
+                            member, "Serving", "Unknown MostMembersLost 2 of 3"));
         } finally {
             lost.forEach(member -> federation.lab("heal", member));
         }

@@ -10,6 +10,7 @@ final class FederationExtension extends TypeBasedParameterResolver<LabFederation
     public LabFederation resolveParameter(ParameterContext parameter, ExtensionContext context) {
         return context.getRoot()
                 .getStore(ExtensionContext.Namespace.GLOBAL)
-                .computeIfAbsent(LabFederation.class, _ -> LabFederation.open(), LabFederation.class);
+                .computeIfAbsent(
+                        LabFederation.class, _ -> LabFederation.open(), LabFederation.class);
     }
 }

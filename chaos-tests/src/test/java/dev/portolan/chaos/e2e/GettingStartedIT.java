@@ -6,9 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 
-/**
- * Runs the steps of the getting-started guide that follow the joining of the clusters.
- */
+/** Runs the steps of the getting-started guide that follow the joining of the clusters. */
 @EndToEnd
 class GettingStartedIT {
     private final LabFederation federation;

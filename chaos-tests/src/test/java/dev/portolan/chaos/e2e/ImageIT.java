@@ -7,7 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the agent's image also runs the daemon and the resolver, under the restricted Pod Security Standard.
+ * Tests that the agent's image also runs the daemon and the resolver, under the restricted Pod
+ * Security Standard.
  */
 @EndToEnd
 class ImageIT {

@@ -127,8 +127,9 @@ class JobsIT {
     }
 
     /**
- * Runs a new Job to completion as a barrier: by then, a duplicate run of an earlier Job would have started.
- */
+     * Runs a new Job to completion as a barrier: by then, a duplicate run of an earlier Job would
+     * have started.
+     */
     private void runAnotherJob(String name) {
         control.apply(job(name, "backoffLimit: 0", "true"));
         awaitComplete(name);
@@ -138,9 +139,7 @@ class JobsIT {
         control.run("wait", "job/" + name, "--for=condition=complete", "--timeout=2m");
     }
 
-    /**
- * Returns one event per pod that a Job created. Events outlive the Job and its pods.
- */
+    /** Returns one event per pod that a Job created. Events outlive the Job and its pods. */
     private List<String> podsCreatedBy(String job) {
         return namespace.inMembers(
                 "get",

@@ -19,7 +19,8 @@ import java.time.Instant;
 import java.util.Base64;
 
 /**
- * Tests the validation, credential handling and diagnostics of {@code join}, {@code unjoin} and {@code doctor}.
+ * Tests the validation, credential handling and diagnostics of {@code join}, {@code unjoin} and
+ * {@code doctor}.
  */
 @EndToEnd
 class JoinIT {

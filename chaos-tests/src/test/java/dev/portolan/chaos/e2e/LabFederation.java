@@ -31,9 +31,7 @@ import java.util.stream.Stream;
 final class LabFederation implements AutoCloseable {
     static final List<String> MEMBERS = List.of("alpha", "beta", "gamma");
 
-    /**
- * The repository root. Tests run in their module's directory.
- */
+    /** The repository root. Tests run in their module's directory. */
     static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     /** Settings that declare a member lost sooner than the defaults, to keep the tests short. */
@@ -109,9 +107,7 @@ final class LabFederation implements AutoCloseable {
         return read(nodeDirectory(node).resolve("log"));
     }
 
-    /**
- * Runs the {@code portolan} CLI against the first control node.
- */
+    /** Runs the {@code portolan} CLI against the first control node. */
     CommandResult portolan(String... arguments) {
         List<String> command = new ArrayList<>(List.of("shell", "portolan"));
         command.addAll(List.of(arguments));
@@ -127,9 +123,7 @@ final class LabFederation implements AutoCloseable {
         return runLabScript(List.of(arguments)).success();
     }
 
-    /**
- * Runs {@code portolan join} for a member, with the lab's options plus the given ones.
- */
+    /** Runs {@code portolan join} for a member, with the lab's options plus the given ones. */
     CommandResult join(String member, String... options) {
         List<String> command = new ArrayList<>(List.of("join", member));
         command.addAll(List.of(options));

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 
 /**
- * Tests the MCS API inside member clusters: alpha exports first, beta exports later, and gamma only imports.
+ * Tests the MCS API inside member clusters: alpha exports first, beta exports later, and gamma only
+ * imports.
  */
 @EndToEnd
 class MultiClusterServicesIT {
@@ -207,7 +208,8 @@ class MultiClusterServicesIT {
         eventually(() -> alpha.in(DELETED_NAMESPACE).get("serviceimport/second"));
 
         for (LabKubectl member : List.of(beta, gamma)) {
-            assertThat(member.run("get", "namespace", DELETED_NAMESPACE, "--ignore-not-found")).isEmpty();
+            assertThat(member.run("get", "namespace", DELETED_NAMESPACE, "--ignore-not-found"))
+                    .isEmpty();
         }
     }
 

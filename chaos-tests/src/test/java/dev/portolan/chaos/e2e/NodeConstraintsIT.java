@@ -7,9 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that placement agrees with the members' own schedulers about node labels and taints.
- */
+/** Tests that placement agrees with the members' own schedulers about node labels and taints. */
 @EndToEnd
 class NodeConstraintsIT {
 

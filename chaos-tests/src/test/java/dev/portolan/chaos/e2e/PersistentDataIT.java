@@ -13,9 +13,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/**
- * Tests that workloads start only where their volumes are, unless the policy opts out.
- */
+/** Tests that workloads start only where their volumes are, unless the policy opts out. */
 @EndToEnd
 class PersistentDataIT {
 
@@ -40,7 +38,8 @@ class PersistentDataIT {
         String failover = TestNamespace.withFailover(TestNamespace.ALPHA_THEN_BETA, 1);
         namespace.applyPolicy(
                 "pinned", failover, "apps/v1 StatefulSet/protected", "apps/v1 StatefulSet/plain");
-        namespace.applyPolicy("cache", failover + ", volumeAffinity: None", "apps/v1 StatefulSet/cache");
+        namespace.applyPolicy(
+                "cache", failover + ", volumeAffinity: None", "apps/v1 StatefulSet/cache");
         control.apply(
                 protection()
                         + statefulSet("protected", "Retain")

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Tests that replicas leave the preferred member, alpha, when it accepts a workload but rejects its pods.
+ * Tests that replicas leave the preferred member, alpha, when it accepts a workload but rejects its
+ * pods.
  */
 @EndToEnd
 class PodRefusalIT {

@@ -17,7 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Tests that manifests reach real member clusters unchanged, and that their status is reported back.
+ * Tests that manifests reach real member clusters unchanged, and that their status is reported
+ * back.
  */
 @EndToEnd
 class PropagationIT {

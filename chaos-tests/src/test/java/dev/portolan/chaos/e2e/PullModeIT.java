@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Tests pull mode: a member leaves the federation, then rejoins behind a firewall that blocks connections to its API server.
+ * Tests pull mode: a member leaves the federation, then rejoins behind a firewall that blocks
+ * connections to its API server.
  */
 @EndToEnd
 class PullModeIT {

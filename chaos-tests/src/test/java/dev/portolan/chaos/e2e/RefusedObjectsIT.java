@@ -9,7 +9,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that an object rejected by a member causes one event that suggests a fix, and affects no other object.
+ * Tests that an object rejected by a member causes one event that suggests a fix, and affects no
+ * other object.
  */
 @EndToEnd
 class RefusedObjectsIT {

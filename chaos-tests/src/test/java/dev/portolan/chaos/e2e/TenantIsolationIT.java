@@ -10,7 +10,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that a user with the role {@code edit} can use only the members that an administrator has granted.
+ * Tests that a user with the role {@code edit} can use only the members that an administrator has
+ * granted.
  */
 @EndToEnd
 class TenantIsolationIT {

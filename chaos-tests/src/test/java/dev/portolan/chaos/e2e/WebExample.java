@@ -32,8 +32,9 @@ record WebExample(LabFederation federation, String namespace) implements AutoClo
     }
 
     /**
- * Waits until 30 HTTP requests from a pod to the service's DNS name all succeed, and reach exactly these members.
- */
+     * Waits until 30 HTTP requests from a pod to the service's DNS name all succeed, and reach
+     * exactly these members.
+     */
     void awaitResponsesFrom(String clientMember, String... members) {
         String calls =
                 "for i in $(seq 30); do timeout 3 wget -qO- web."
@@ -51,7 +52,10 @@ record WebExample(LabFederation federation, String namespace) implements AutoClo
     }
 
     private String memberOf(String response) {
-        return LabFederation.MEMBERS.stream().filter(response::contains).findFirst().orElse(response);
+        return LabFederation.MEMBERS.stream()
+                .filter(response::contains)
+                .findFirst()
+                .orElse(response);
     }
 
     @Override

@@ -36,7 +36,11 @@ class LinearizabilityCheckerTest {
 
     @Test
     void acceptsReadOfInFlightWrite() {
-        assertThat(check(completed(0, 10, write("a")), completed(2, 3, read("a")), completed(4, 5, read("a"))))
+        assertThat(
+                        check(
+                                completed(0, 10, write("a")),
+                                completed(2, 3, read("a")),
+                                completed(4, 5, read("a"))))
                 .isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
@@ -55,13 +59,22 @@ class LinearizabilityCheckerTest {
     @Test
     void rejectsReadsThatGoBackInTimeDuringWrite() {
         ClientOperation<Action> staleRead = completed(5, 6, read("a"));
-        assertThat(check(completed(0, 1, write("a")), completed(2, 10, write("b")), completed(3, 4, read("b")), staleRead))
+        assertThat(
+                        check(
+                                completed(0, 1, write("a")),
+                                completed(2, 10, write("b")),
+                                completed(3, 4, read("b")),
+                                staleRead))
                 .isEqualTo(new LinearizabilityVerdict.NotLinearizable(2, staleRead));
     }
 
     @Test
     void rejectsLostUpdate() {
-        assertThat(check(completed(0, 1, write("a")), completed(2, 5, swap("a", "b")), completed(3, 6, swap("a", "c"))))
+        assertThat(
+                        check(
+                                completed(0, 1, write("a")),
+                                completed(2, 5, swap("a", "b")),
+                                completed(3, 6, swap("a", "c"))))
                 .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
@@ -96,7 +109,11 @@ class LinearizabilityCheckerTest {
 
     @Test
     void acceptsAmbiguousWriteThatNeverTakesEffect() {
-        assertThat(check(ambiguous(0, write("a")), completed(2, 3, read(null)), completed(4, 5, read(null))))
+        assertThat(
+                        check(
+                                ambiguous(0, write("a")),
+                                completed(2, 3, read(null)),
+                                completed(4, 5, read(null))))
                 .isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
@@ -143,7 +160,11 @@ class LinearizabilityCheckerTest {
 
     @Test
     void rejectsDuplicateAppend() {
-        assertThat(lists.check(List.of(completed(0, 1, append("a")), completed(2, 3, readList("a", "a")))))
+        assertThat(
+                        lists.check(
+                                List.of(
+                                        completed(0, 1, append("a")),
+                                        completed(2, 3, readList("a", "a")))))
                 .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
@@ -177,7 +198,8 @@ class LinearizabilityCheckerTest {
         Map<String, List<ClientOperation<Action>>> histories =
                 Map.of(
                         "fine", List.of(completed(0, 1, write("a")), completed(2, 3, read("a"))),
-                        "broken", List.of(completed(0, 1, write("a")), completed(2, 3, read(null))));
+                        "broken",
+                                List.of(completed(0, 1, write("a")), completed(2, 3, read(null))));
 
         assertThat(perKey.check(histories)).containsOnlyKeys("broken");
     }

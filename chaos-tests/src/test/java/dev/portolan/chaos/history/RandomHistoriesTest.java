@@ -21,7 +21,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
 /**
- * Tests the checker on random histories of a correct register, both unchanged and with corrupted reads.
+ * Tests the checker on random histories of a correct register, both unchanged and with corrupted
+ * reads.
  */
 class RandomHistoriesTest {
     private final LinearizabilityChecker<Optional<String>, Action> checker =
@@ -34,12 +35,14 @@ class RandomHistoriesTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void acceptsHistoryOfCorrectRegister(long seed) {
-        assertThat(checker.check(randomHistory(seed, 120, 6))).isEqualTo(new LinearizabilityVerdict.Linearizable());
+        assertThat(checker.check(randomHistory(seed, 120, 6)))
+                .isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @Test
     void acceptsALongHistoryOfManyClients() {
-        assertThat(checker.check(randomHistory(1, 1_000, 10))).isEqualTo(new LinearizabilityVerdict.Linearizable());
+        assertThat(checker.check(randomHistory(1, 1_000, 10)))
+                .isEqualTo(new LinearizabilityVerdict.Linearizable());
     }
 
     @ParameterizedTest
@@ -49,7 +52,8 @@ class RandomHistoriesTest {
         List<List<ClientOperation<Action>>> variants = staleReadVariants(history);
         assumeThat(variants).isNotEmpty();
         List<ClientOperation<Action>> chosen = variants.get((int) (seed % variants.size()));
-        assertThat(checker.check(chosen)).isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
+        assertThat(checker.check(chosen))
+                .isInstanceOf(LinearizabilityVerdict.NotLinearizable.class);
     }
 
     @ParameterizedTest
@@ -57,7 +61,8 @@ class RandomHistoriesTest {
     void agreesWithBruteForce(long seed) {
         RandomGenerator random = new SplittableRandom(seed);
         for (int i = 0; i < 20; i++) {
-            List<ClientOperation<Action>> history = scrambleReads(randomHistory(random.nextLong(), 6, 3), random);
+            List<ClientOperation<Action>> history =
+                    scrambleReads(randomHistory(random.nextLong(), 6, 3), random);
             assertThat(checker.check(history).isLinearizable())
                     .as("%s", history)
                     .isEqualTo(isLinearizableByBruteForce(history, Optional.empty()));
@@ -65,9 +70,11 @@ class RandomHistoriesTest {
     }
 
     /**
- * Generates a linearizable history, in which calls take effect between invocation and return. One response in 20 is lost.
- */
-    private static List<ClientOperation<Action>> randomHistory(long seed, int operations, int clients) {
+     * Generates a linearizable history, in which calls take effect between invocation and return.
+     * One response in 20 is lost.
+     */
+    private static List<ClientOperation<Action>> randomHistory(
+            long seed, int operations, int clients) {
         RandomGenerator random = new SplittableRandom(seed);
         record Call(String client, long invokedAt, long effectiveAt, long returnedAt) {}
         List<Call> calls = new ArrayList<>();
@@ -87,7 +94,8 @@ class RandomHistoriesTest {
             Action action = randomAction(random, value, "v" + history.size());
             boolean completed = random.nextInt(20) > 0;
             boolean tookEffect = completed || random.nextBoolean();
-            if (!completed && action instanceof CompareAndSet(var expected, var next, var swapped)) {
+            if (!completed
+                    && action instanceof CompareAndSet(var expected, var next, var swapped)) {
                 action = new CompareAndSet(expected, next, true);
                 tookEffect &= swapped;
             }
@@ -103,7 +111,8 @@ class RandomHistoriesTest {
         return history;
     }
 
-    private static Action randomAction(RandomGenerator random, Optional<String> value, String newValue) {
+    private static Action randomAction(
+            RandomGenerator random, Optional<String> value, String newValue) {
         return switch (random.nextInt(4)) {
             case 0 -> new Write(newValue);
             case 1 -> {
@@ -115,9 +124,11 @@ class RandomHistoriesTest {
     }
 
     /**
- * Returns every variant of the history in which one read returns a value that a completed write had already replaced.
- */
-    private static List<List<ClientOperation<Action>>> staleReadVariants(List<ClientOperation<Action>> history) {
+     * Returns every variant of the history in which one read returns a value that a completed write
+     * had already replaced.
+     */
+    private static List<List<ClientOperation<Action>>> staleReadVariants(
+            List<ClientOperation<Action>> history) {
         List<List<ClientOperation<Action>>> variants = new ArrayList<>();
         for (ClientOperation<Action> old : history) {
             for (ClientOperation<Action> newer : history) {
@@ -139,8 +150,8 @@ class RandomHistoriesTest {
     }
 
     /**
- * Replaces about half of the read results with random values, which may be correct by chance.
- */
+     * Replaces about half of the read results with random values, which may be correct by chance.
+     */
     private static List<ClientOperation<Action>> scrambleReads(
             List<ClientOperation<Action>> history, RandomGenerator random) {
         List<ClientOperation<Action>> changed = new ArrayList<>();
@@ -154,7 +165,8 @@ class RandomHistoriesTest {
         return changed;
     }
 
-    private static ClientOperation<Action> withAction(ClientOperation<Action> operation, Action action) {
+    private static ClientOperation<Action> withAction(
+            ClientOperation<Action> operation, Action action) {
         return new ClientOperation<>(
                 operation.client(), action, operation.invokedAt(), operation.returnedAt());
     }
@@ -165,10 +177,9 @@ class RandomHistoriesTest {
                 && !second.isAmbiguous();
     }
 
-    /**
- * Tries every order of the operations, as a reference for the checker.
- */
-    private static boolean isLinearizableByBruteForce(List<ClientOperation<Action>> remaining, Optional<String> state) {
+    /** Tries every order of the operations, as a reference for the checker. */
+    private static boolean isLinearizableByBruteForce(
+            List<ClientOperation<Action>> remaining, Optional<String> state) {
         if (remaining.stream().allMatch(ClientOperation::isAmbiguous)) {
             return true;
         }

@@ -19,20 +19,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Enforces repository conventions: content that must not be committed, and the documentation that each module and package must have.
+ * Enforces repository conventions: content that must not be committed, and the documentation that
+ * each module and package must have.
  */
 class RepositoryTest {
     private static final Path ROOT = findRoot();
 
-    /**
- * An absolute path specific to a build machine. Does not match "network/" or "{x}/work/".
- */
+    /** An absolute path specific to a build machine. Does not match "network/" or "{x}/work/". */
     private static final Pattern BUILD_MACHINE_PATH =
             Pattern.compile("(?<![\\w.}$*~/-])/(?:work|root)/[\\w.]");
 
     /**
- * Package registry hosts, which belong in each machine's settings. The literals are split so that this file does not match.
- */
+     * Package registry hosts, which belong in each machine's settings. The literals are split so
+     * that this file does not match.
+     */
     private static final List<String> REGISTRY_HOSTS =
             List.of(
                     "repo.maven" + ".apache.org",
@@ -58,7 +58,8 @@ class RepositoryTest {
 
     @Test
     void containsNoPackageRegistryHosts() throws Exception {
-        assertThat(violatingLines(line -> REGISTRY_HOSTS.stream().anyMatch(line::contains))).isEmpty();
+        assertThat(violatingLines(line -> REGISTRY_HOSTS.stream().anyMatch(line::contains)))
+                .isEmpty();
     }
 
     @Test
@@ -148,8 +149,9 @@ class RepositoryTest {
     }
 
     /**
- * Returns {@code file:number: line} for each line of a tracked text file that violates the rule.
- */
+     * Returns {@code file:number: line} for each line of a tracked text file that violates the
+     * rule.
+     */
     private static List<String> violatingLines(LineRule rule) throws Exception {
         var violations = new ArrayList<String>();
         for (String name : trackedFiles()) {
@@ -172,9 +174,7 @@ class RepositoryTest {
         return violations;
     }
 
-    /**
- * Applies git's heuristic: a file is binary if its first 8000 bytes contain a NUL.
- */
+    /** Applies git's heuristic: a file is binary if its first 8000 bytes contain a NUL. */
     private static boolean isBinary(byte[] content) {
         for (int i = 0; i < Math.min(content.length, 8000); i++) {
             if (content[i] == 0) {
@@ -205,7 +205,8 @@ class RepositoryTest {
 
     private static List<Path> modules() throws IOException {
         try (Stream<Path> directories = Files.list(ROOT)) {
-            return directories.filter(directory -> Files.exists(directory.resolve("pom.xml")))
+            return directories
+                    .filter(directory -> Files.exists(directory.resolve("pom.xml")))
                     .sorted()
                     .toList();
         }

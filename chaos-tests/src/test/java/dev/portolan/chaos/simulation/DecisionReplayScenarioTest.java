@@ -5,14 +5,10 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.SchedulingLoop;
-import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
-import dev.portolan.control.state.StateTransition;
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.control.state.StateTransition;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Term;
@@ -28,6 +24,10 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.loop.SchedulingLoop;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,7 +40,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Tests that replaying a decision for {@code explain} reproduces it, even if the workloads were scheduled together and competed for scarce capacity.
+ * Tests that replaying a decision for {@code explain} reproduces it, even if the workloads were
+ * scheduled together and competed for scarce capacity.
  */
 final class DecisionReplayScenarioTest {
     private static final Namespace SHOP = new Namespace("shop");
@@ -105,9 +106,7 @@ final class DecisionReplayScenarioTest {
                                 .contains(placement.spec().clusters()));
     }
 
-    /**
- * Runs the scheduling loop on the stored state until it is idle, as a new leader would.
- */
+    /** Runs the scheduling loop on the stored state until it is idle, as a new leader would. */
     private void placeAll() {
         SchedulingLoop loop = new SchedulingLoop(Scheduler.standard());
         List<StoredObject> objects = new ArrayList<>();
@@ -118,12 +117,14 @@ final class DecisionReplayScenarioTest {
         while (!inputs.isEmpty()) {
             for (SchedulingEffect effect : loop.step(List.of(inputs.remove()), NOW).effects()) {
                 if (effect instanceof SchedulingEffect.Commit commit) {
-                    StateTransition stateTransition = state.apply(new StoreCommand.CommitPlan(commit.commit()));
+                    StateTransition stateTransition =
+                            state.apply(new StoreCommand.CommitPlan(commit.commit()));
                     state = stateTransition.next();
                     inputs.add(new SchedulingInput.Changed(stateTransition.events()));
                     inputs.add(
                             new SchedulingInput.CommitCompleted(
-                                    commit, ((StoreResult.PlanResult) stateTransition.result()).outcome()));
+                                    commit,
+                                    ((StoreResult.PlanResult) stateTransition.result()).outcome()));
                 }
             }
         }

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import java.util.Map;
 
 /**
- * Tests gang scheduling in the real scheduling loop: a driver and its workers are placed together or not at all.
+ * Tests gang scheduling in the real scheduling loop: a driver and its workers are placed together
+ * or not at all.
  */
 final class GangScenarioTest {
     private static Document gangMember(String name, int replicas, String cpu, int gangSize) {
@@ -30,7 +31,9 @@ final class GangScenarioTest {
             harness.settle();
             assertThat(harness.replicasByCluster("driver")).isEmpty();
             assertThat(harness.placement("driver").status().reason())
-                    .isEqualTo("gang spark must be placed as a whole, but only 1 of 2 workloads exist");
+                    .isEqualTo(
+                            "gang spark must be placed as a whole, but only 1 of 2 workloads"
+                                    + " exist");
 
             harness.put(gangMember("workers", 4, "900m", 2));
             harness.settle();
@@ -38,7 +41,8 @@ final class GangScenarioTest {
             assertThat(harness.replicasByCluster("workers")).isEmpty();
             assertThat(harness.placement("driver").status().reason())
                     .isEqualTo(
-                            "gang spark must be placed as a whole, but deployment/driver fits nowhere");
+                            "gang spark must be placed as a whole, but deployment/driver fits"
+                                    + " nowhere");
 
             harness.put(deployment("web", 4, "900m", ""));
             harness.settle();

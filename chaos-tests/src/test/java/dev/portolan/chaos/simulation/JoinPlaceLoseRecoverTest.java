@@ -17,14 +17,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the scenario with all faults, twice per seed, for as many seeds as fit in 20 s and for at least 20. A failure reports its seed: {@code -Dportolan.seed=N} replays it, and {@code -Dportolan.seeds=N} runs seeds 1 to N.
+ * Runs the scenario with all faults, twice per seed, for as many seeds as fit in 20 s and for at
+ * least 20. A failure reports its seed: {@code -Dportolan.seed=N} replays it, and {@code
+ * -Dportolan.seeds=N} runs seeds 1 to N.
  */
 final class JoinPlaceLoseRecoverTest {
     private static final Duration TIME_BUDGET = Duration.ofSeconds(20);
     private static final int MIN_SEEDS = 20;
 
     private final SimulationScenario scenario = new JoinPlaceLoseRecover();
-    private final PlacementSimulation simulation = new PlacementSimulation(Scheduler.standard(), EnabledFaults.all());
+    private final PlacementSimulation simulation =
+            new PlacementSimulation(Scheduler.standard(), EnabledFaults.all());
 
     @Test
     void holdsInvariantsUnderAllFaultsAndIsDeterministic() throws IOException {
@@ -35,7 +38,10 @@ final class JoinPlaceLoseRecoverTest {
             PlacementSimulation.Outcome outcome = simulation.run(scenario, seed);
             decisions += outcome.decisions();
             if (!simulation.run(scenario, seed).equals(outcome)) {
-                failures.add(describe(outcome, "a second run with the same seed had a different outcome"));
+                failures.add(
+                        describe(
+                                outcome,
+                                "a second run with the same seed had a different outcome"));
             }
             outcome.violations().forEach(violation -> failures.add(describe(outcome, violation)));
         }

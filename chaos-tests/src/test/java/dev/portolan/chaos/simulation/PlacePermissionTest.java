@@ -5,8 +5,6 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
-import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 import dev.portolan.model.access.PolicyAuthor;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;
@@ -19,6 +17,8 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 import dev.portolan.scheduler.rebalance.Rebalancer;
 
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Tests the RBAC verb {@code place} in the real scheduling loop. The policy's author is in the group {@code team}.
+ * Tests the RBAC verb {@code place} in the real scheduling loop. The policy's author is in the
+ * group {@code team}.
  */
 final class PlacePermissionTest {
     @Test
@@ -51,7 +52,8 @@ final class PlacePermissionTest {
             assertThat(fra.refusedBy()).isEqualTo("permission");
             assertThat(fra.reason()).startsWith("PlacementPolicy shop/all may not use fra");
             assertThat(
-                            new RebalancePlanner(Rebalancer.standard(), harness::state, harness::now)
+                            new RebalancePlanner(
+                                            Rebalancer.standard(), harness::state, harness::now)
                                     .propose(new RebalanceBudget(2, 10))
                                     .waves())
                     .isEmpty();

@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * Tests preemption in the real scheduling loop, with members whose pods take time to start and stop.
+ * Tests preemption in the real scheduling loop, with members whose pods take time to start and
+ * stop.
  */
 final class PreemptionTest {
     @Test
@@ -62,13 +63,17 @@ final class PreemptionTest {
     }
 
     /**
- * Preemption commits two decisions, and the victim's may be rejected or lost. The preemptor must not wait for capacity that is never freed.
- */
+     * Preemption commits two decisions, and the victim's may be rejected or lost. The preemptor
+     * must not wait for capacity that is never freed.
+     */
     @ParameterizedTest
     @MethodSource("seeds")
     void preemptorGetsNominatedCapacityEvenIfVictimCommitFails(long seed) {
         ScenarioHarness.run(
-                EnabledFaults.only(SimulatedFault.COMMITS_REFUSED, SimulatedFault.RESPONSES_LOST, SimulatedFault.LEADER_CHANGES),
+                EnabledFaults.only(
+                        SimulatedFault.COMMITS_REFUSED,
+                        SimulatedFault.RESPONSES_LOST,
+                        SimulatedFault.LEADER_CHANGES),
                 seed,
                 harness -> {
                     harness.join("fra", 4);
@@ -78,7 +83,8 @@ final class PreemptionTest {
                     for (int i = 0; i < 4; i++) {
                         harness.put(deployment("bank" + i, 1, "900m", "high"));
                         harness.settle();
-                        assertThat(harness.replicasByCluster("bank" + i)).isEqualTo(Map.of("fra", 1));
+                        assertThat(harness.replicasByCluster("bank" + i))
+                                .isEqualTo(Map.of("fra", 1));
                     }
                     assertThat(harness.replicasByCluster("batch")).isEmpty();
                 });

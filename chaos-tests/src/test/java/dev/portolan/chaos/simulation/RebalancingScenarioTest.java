@@ -5,20 +5,18 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.rebalance.RebalanceBudget;
-import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.ReplicaMove;
+import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
 import dev.portolan.scheduler.rebalance.Rebalancer;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/**
- * Tests the moves that the rebalancer proposes for placements made by the real scheduling loop.
- */
+/** Tests the moves that the rebalancer proposes for placements made by the real scheduling loop. */
 final class RebalancingScenarioTest {
     @Test
     void movesAnotherWorkloadToConsolidateASplitOne() {

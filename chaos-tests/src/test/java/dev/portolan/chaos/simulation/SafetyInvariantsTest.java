@@ -16,17 +16,19 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
-/**
- * Tests that the invariant checks detect deliberately broken schedulers and a broken store.
- */
+/** Tests that the invariant checks detect deliberately broken schedulers and a broken store. */
 final class SafetyInvariantsTest {
     private static final Scheduler REAL_SCHEDULER = Scheduler.standard();
     private static final int SEEDS = 3;
 
     @Test
     void detectsStoreThatOvercommitsCapacity() {
-        assertThat(violations(new PlacementSimulation(firstReadyDecider(), EnabledFaults.none(), false)))
-                .anyMatch(line -> line.matches("placements.* reserves .* which has only .* available"))
+        assertThat(
+                        violations(
+                                new PlacementSimulation(
+                                        firstReadyDecider(), EnabledFaults.none(), false)))
+                .anyMatch(line ->
+                        line.matches("placements.* reserves .* which has only .* available"))
                 .anyMatch(line -> line.contains("more cpu reserved than it ever had"));
     }
 
@@ -39,7 +41,11 @@ final class SafetyInvariantsTest {
 
     @Test
     void detectsReplicasThatViolatePolicyOrTaints() {
-        assertThat(violations(new PlacementSimulation(firstReadyDecider(), EnabledFaults.only(SimulatedFault.TAINTS_CHANGE))))
+        assertThat(
+                        violations(
+                                new PlacementSimulation(
+                                        firstReadyDecider(),
+                                        EnabledFaults.only(SimulatedFault.TAINTS_CHANGE))))
                 .anyMatch(line -> line.matches(".* grew on m\\d, which .* does not allow .*"));
     }
 
@@ -52,7 +58,11 @@ final class SafetyInvariantsTest {
                             plan.clusters().stream().anyMatch(share -> !isReady(fleet, share));
                     return usesUnreadyMember ? withClusters(plan, List.of(), 1) : plan;
                 };
-        assertThat(violations(new PlacementSimulation(evictingDecider, EnabledFaults.only(SimulatedFault.MEMBERS_FAIL))))
+        assertThat(
+                        violations(
+                                new PlacementSimulation(
+                                        evictingDecider,
+                                        EnabledFaults.only(SimulatedFault.MEMBERS_FAIL))))
                 .anyMatch(line -> line.contains("lost its last copy"));
     }
 
@@ -81,7 +91,8 @@ final class SafetyInvariantsTest {
 
     @Test
     void seedDeterminesTheHistory() {
-        PlacementSimulation simulation = new PlacementSimulation(REAL_SCHEDULER, EnabledFaults.all());
+        PlacementSimulation simulation =
+                new PlacementSimulation(REAL_SCHEDULER, EnabledFaults.all());
         PlacementSimulation.Outcome first = simulation.run(new JoinPlaceLoseRecover(), 1);
 
         assertThat(simulation.run(new JoinPlaceLoseRecover(), 1)).isEqualTo(first);
@@ -97,8 +108,9 @@ final class SafetyInvariantsTest {
     }
 
     /**
- * Returns a decider that puts all replicas on the first ready cluster, ignoring capacity and policy.
- */
+     * Returns a decider that puts all replicas on the first ready cluster, ignoring capacity and
+     * policy.
+     */
     private static PlacementDecider firstReadyDecider() {
         return (fleet, request, now) ->
                 withClusters(

@@ -25,7 +25,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A fixture for scripted tests of the real scheduler and scheduling loop, with members whose pods take time to start and stop. It provides one policy for all Deployments in the namespace {@code shop}, and the priority classes {@code low}, {@code normal}, {@code high} and {@code non-preempting}, which is as high as {@code high}.
+ * A fixture for scripted tests of the real scheduler and scheduling loop, with members whose pods
+ * take time to start and stop. It provides one policy for all Deployments in the namespace {@code
+ * shop}, and the priority classes {@code low}, {@code normal}, {@code high} and {@code
+ * non-preempting}, which is as high as {@code high}.
  */
 final class ScenarioHarness {
     private static final Namespace SHOP = new Namespace("shop");
@@ -71,20 +74,25 @@ final class ScenarioHarness {
                     public void run(PlacementSimulation.World world) {
                         ScenarioHarness harness = new ScenarioHarness(world);
                         Map.of("low", -10, "normal", 0, "high", 1000)
-                                .forEach((name, value) -> harness.put(priorityClass(name, value, "")));
+                                .forEach((name, value) ->
+                                        harness.put(priorityClass(name, value, "")));
                         harness.put(
-                                priorityClass("non-preempting", 1000, "\"preemptionPolicy\": \"Never\", "));
+                                priorityClass(
+                                        "non-preempting",
+                                        1000,
+                                        "\"preemptionPolicy\": \"Never\", "));
                         harness.put(aPolicy("all").dividing(Division.Capacity).document());
                         steps.accept(harness);
                     }
                 };
-        assertThat(new PlacementSimulation(Scheduler.standard(), faults).run(scenario, seed).violations())
+        assertThat(
+                        new PlacementSimulation(Scheduler.standard(), faults)
+                                .run(scenario, seed)
+                                .violations())
                 .noneMatch(line -> line.contains("does not converge"));
     }
 
-    /**
- * Joins a member with the given number of single-core nodes.
- */
+    /** Joins a member with the given number of single-core nodes. */
     void join(String name, int nodes) {
         MemberModel member = new MemberModel(new ClusterName(name), "cloud");
         for (int i = 0; i < nodes; i++) {
@@ -106,9 +114,7 @@ final class ScenarioHarness {
         world.store().put(new ResourceKey(type, object.namespace(), object.name()), object);
     }
 
-    /**
- * Advances virtual time until placement has had time to converge.
- */
+    /** Advances virtual time until placement has had time to converge. */
     void settle() {
         world.clock().advance(SETTLE_TIME);
     }
@@ -147,9 +153,10 @@ final class ScenarioHarness {
     }
 
     /**
- * Returns a Deployment in the namespace {@code shop}.
- * @param priority the name of a priority class, or empty for none
- */
+     * Returns a Deployment in the namespace {@code shop}.
+     *
+     * @param priority the name of a priority class, or empty for none
+     */
     static Document deployment(String name, int replicas, String cpu, String priority) {
         return Document.parse(
                 """

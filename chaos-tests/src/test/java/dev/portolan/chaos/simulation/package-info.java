@@ -1,6 +1,4 @@
-/**
- * Simulation scenarios under many seeds, and tests that the invariant checks detect bugs.
- */
+/** Simulation scenarios under many seeds, and tests that the invariant checks detect bugs. */
 @NullMarked
 package dev.portolan.chaos.simulation;
 

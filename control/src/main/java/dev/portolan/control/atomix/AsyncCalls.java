@@ -4,7 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Invokes an asynchronous operation and turns a synchronous exception into a failed future, so that callers have only one error path.
+ * Invokes an asynchronous operation and turns a synchronous exception into a failed future, so that
+ * callers have only one error path.
  */
 final class AsyncCalls {
     private AsyncCalls() {}

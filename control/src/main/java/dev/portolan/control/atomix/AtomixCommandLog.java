@@ -1,14 +1,14 @@
 package dev.portolan.control.atomix;
 
-import dev.portolan.control.disk.DurableIndexFile;
+import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.disk.DirectoryLock;
+import dev.portolan.control.disk.DurableIndexFile;
 import dev.portolan.control.disk.FatalHandler;
 import dev.portolan.control.disk.LocalDisk;
-import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.log.AppliedIndex;
 import dev.portolan.control.log.DurableLog;
-import dev.portolan.control.log.LeaderEndpoint;
 import dev.portolan.control.log.LeaderClient;
+import dev.portolan.control.log.LeaderEndpoint;
 import dev.portolan.control.log.LeadershipNotifier;
 import dev.portolan.control.log.LogIndex;
 import dev.portolan.control.log.RemoteLeader;
@@ -34,7 +34,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The command log on Atomix Raft 3.1.12. Routes proposals and read-index requests to the current leader. {@link AtomixServer} runs the guarded Atomix server, and {@link AtomixLeaderTracker} tracks whether this node leads.
+ * The command log on Atomix Raft 3.1.12. Routes proposals and read-index requests to the current
+ * leader. {@link AtomixServer} runs the guarded Atomix server, and {@link AtomixLeaderTracker}
+ * tracks whether this node leads.
  */
 public final class AtomixCommandLog implements DurableLog {
     private static final Logger LOG = LoggerFactory.getLogger(AtomixCommandLog.class);
@@ -63,9 +65,13 @@ public final class AtomixCommandLog implements DurableLog {
         this.lock = lock;
         this.durableIndex = durableIndex;
         this.transport = transport;
-        this.node = new AtomixServer(options, transport, durableIndex, state, appliedIndex, fatalHandler);
+        this.node =
+                new AtomixServer(
+                        options, transport, durableIndex, state, appliedIndex, fatalHandler);
         this.raft = node.raft();
-        this.leaderTracker = new AtomixLeaderTracker(options.self(), options.timing().electionTimeout(), node, leadership);
+        this.leaderTracker =
+                new AtomixLeaderTracker(
+                        options.self(), options.timing().electionTimeout(), node, leadership);
         this.localLeader =
                 new AtomixLocalLeader(
                         leaderTracker,
@@ -73,14 +79,20 @@ public final class AtomixCommandLog implements DurableLog {
                         options.timing().electionTimeout().multipliedBy(2));
         LeaderEndpoint remoteLeader = new RemoteLeader(transport, this::remoteLeaderName);
         this.calls =
-                new LeaderClient(() -> leaderTracker.isLeading() ? localLeader : remoteLeader, appliedIndex, node::isClosed);
+                new LeaderClient(
+                        () -> leaderTracker.isLeading() ? localLeader : remoteLeader,
+                        appliedIndex,
+                        node::isClosed);
     }
 
     /**
- * Opens the log on this node. The leader election runs in the background.
- * @throws IllegalStateException if a guard fails its self-check, the directory is in use or belongs to other peers, the peers would reject this node's certificate, or acknowledged entries are missing from the journal
- * @throws UncheckedIOException if the directory or the port cannot be used
- */
+     * Opens the log on this node. The leader election runs in the background.
+     *
+     * @throws IllegalStateException if a guard fails its self-check, the directory is in use or
+     *     belongs to other peers, the peers would reject this node's certificate, or acknowledged
+     *     entries are missing from the journal
+     * @throws UncheckedIOException if the directory or the port cannot be used
+     */
     public static AtomixCommandLog start(
             AtomixOptions options, StateMachine state, FatalHandler fatalHandler) {
         CloseableStack resources = new CloseableStack();
@@ -100,7 +112,8 @@ public final class AtomixCommandLog implements DurableLog {
             state.setPeers(new RemoteStateMachines(transport, options.self()));
             RemoteStateMachines.serve(transport, state);
             AtomixCommandLog log =
-                    new AtomixCommandLog(options, lock, durableIndex, transport, state, fatalHandler);
+                    new AtomixCommandLog(
+                            options, lock, durableIndex, transport, state, fatalHandler);
             // The log now owns the resources opened above.
             resources = new CloseableStack();
             resources.add(log);
@@ -126,7 +139,8 @@ public final class AtomixCommandLog implements DurableLog {
     }
 
     private void startServing() {
-        RemoteLeader.serve(transport, localLeader, options.timing().electionTimeout().multipliedBy(2));
+        RemoteLeader.serve(
+                transport, localLeader, options.timing().electionTimeout().multipliedBy(2));
         node.installGuards(leaderTracker::onRoleChange);
         transport.start();
         node.bootstrap();
@@ -147,9 +161,7 @@ public final class AtomixCommandLog implements DurableLog {
         return new LogIndex(appliedIndex.get());
     }
 
-    /**
- * Completes at once with index 0, because Atomix applies nothing until it has a leader.
- */
+    /** Completes at once with index 0, because Atomix applies nothing until it has a leader. */
     @Override
     public CompletableFuture<LogIndex> whenReplayed() {
         return CompletableFuture.completedFuture(new LogIndex(0));
@@ -183,7 +195,9 @@ public final class AtomixCommandLog implements DurableLog {
                 durableIndex) {
             LOG.debug("log=closed confirmed={}", durableIndex.index());
         } catch (IOException e) {
-            LOG.warn("log=closing cause=\"cannot close the durable index or the directory lock\"", e);
+            LOG.warn(
+                    "log=closing cause=\"cannot close the durable index or the directory lock\"",
+                    e);
         }
     }
 

@@ -12,18 +12,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Configures Atomix's journal storage and adapts its writer to {@link FsyncGuard}.
- */
-record AtomixJournal(RaftLogWriter writer, DirectorySyncer directorySyncer) implements FsyncGuard.SyncableJournal {
+/** Configures Atomix's journal storage and adapts its writer to {@link FsyncGuard}. */
+record AtomixJournal(RaftLogWriter writer, DirectorySyncer directorySyncer)
+        implements FsyncGuard.SyncableJournal {
     /**
- * The fraction of free disk space below which Atomix compacts continuously. Set low enough to disable that.
- */
+     * The fraction of free disk space below which Atomix compacts continuously. Set low enough to
+     * disable that.
+     */
     private static final double COMPACT_BELOW_FREE_DISK = 0.000_001;
 
-    /**
- * Returns the storage configuration, durably creating the directory if it is missing.
- */
+    /** Returns the storage configuration, durably creating the directory if it is missing. */
     static RaftStorage storage(Path directory, int segmentBytes) throws IOException {
         Files.createDirectories(directory);
         DataDirectories.sync(directory.toAbsolutePath().getParent());
@@ -45,9 +43,7 @@ record AtomixJournal(RaftLogWriter writer, DirectorySyncer directorySyncer) impl
         return writer.getLastIndex();
     }
 
-    /**
- * Syncs the segments and their directory; Atomix itself syncs only the segments.
- */
+    /** Syncs the segments and their directory; Atomix itself syncs only the segments. */
     @Override
     public void force() {
         writer.flush();

@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * The range of intact entries in an Atomix journal, found by reading the files directly. The scan must run first: Atomix treats the first corrupt entry as the end of the log and silently deletes all later segments.
+ * The range of intact entries in an Atomix journal, found by reading the files directly. The scan
+ * must run first: Atomix treats the first corrupt entry as the end of the log and silently deletes
+ * all later segments.
+ *
  * @param firstIndex the index of the first entry
  * @param lastIndex the index of the last entry, or {@code firstIndex - 1} if the journal is empty
  */
@@ -22,25 +25,23 @@ record AtomixJournalScan(long firstIndex, long lastIndex) {
     private static final Pattern SEGMENT_NAME = Pattern.compile("control-(\\d+)\\.log");
     private static final Pattern SNAPSHOT_NAME = Pattern.compile("control-(\\d+)\\.snapshot");
 
-    /**
- * The segment header starts with the version, the segment ID and the first index.
- */
+    /** The segment header starts with the version, the segment ID and the first index. */
     private static final int SEGMENT_HEADER_BYTES = 64;
 
     private static final int FIRST_INDEX_OFFSET = Integer.BYTES + Long.BYTES;
 
-    /**
- * An entry header holds the length and the checksum.
- */
+    /** An entry header holds the length and the checksum. */
     private static final int ENTRY_HEADER_BYTES = 2 * Integer.BYTES;
 
     private record Segment(Path file, long firstIndex, long lastIndex) {}
 
     /**
- * Scans all segments and verifies the checksum of every entry.
- * @param directory the journal directory, which need not exist
- * @throws IllegalStateException if entries are missing between two segments, or between the snapshot and the first segment
- */
+     * Scans all segments and verifies the checksum of every entry.
+     *
+     * @param directory the journal directory, which need not exist
+     * @throws IllegalStateException if entries are missing between two segments, or between the
+     *     snapshot and the first segment
+     */
     static AtomixJournalScan of(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return new AtomixJournalScan(1, 0);
@@ -57,7 +58,13 @@ record AtomixJournalScan(long firstIndex, long lastIndex) {
         for (Segment segment : segments.values()) {
             if (previous != null && previous.lastIndex() != segment.firstIndex() - 1) {
                 throw LogCorruption.exception(
-                        previous.file() + " is damaged after entry " + previous.lastIndex() + ": " + segment.file().getFileName() + " starts at entry " + segment.firstIndex());
+                        previous.file()
+                                + " is damaged after entry "
+                                + previous.lastIndex()
+                                + ": "
+                                + segment.file().getFileName()
+                                + " starts at entry "
+                                + segment.firstIndex());
             }
             previous = segment;
         }
@@ -80,7 +87,11 @@ record AtomixJournalScan(long firstIndex, long lastIndex) {
         }
         if (newest < firstIndex - 1) {
             throw LogCorruption.exception(
-                    "the journal in " + directory + " starts at entry " + firstIndex + ", but the snapshot of the earlier entries is missing");
+                    "the journal in "
+                            + directory
+                            + " starts at entry "
+                            + firstIndex
+                            + ", but the snapshot of the earlier entries is missing");
         }
     }
 
@@ -88,7 +99,9 @@ record AtomixJournalScan(long firstIndex, long lastIndex) {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         if (bytes.remaining() < SEGMENT_HEADER_BYTES || bytes.getLong(FIRST_INDEX_OFFSET) < 1) {
             throw new IllegalStateException(
-                    file + " has no valid header: the machine crashed while creating it. Remove the file and restart; the node then checks for missing entries");
+                    file
+                            + " has no valid header: the machine crashed while creating it. Remove"
+                            + " the file and restart; the node then checks for missing entries");
         }
         long firstIndex = bytes.getLong(FIRST_INDEX_OFFSET);
         bytes.position(SEGMENT_HEADER_BYTES);
@@ -116,7 +129,8 @@ record AtomixJournalScan(long firstIndex, long lastIndex) {
 
     private static List<Path> files(Path directory, Pattern namePattern) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> namePattern.matcher(file.getFileName().toString()).matches())
+            return files.filter(
+                            file -> namePattern.matcher(file.getFileName().toString()).matches())
                     .toList();
         }
     }

@@ -20,7 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Tracks this node's Raft role. Opens a {@link LeaderSession} when the node becomes leader and drops it when the node steps down. Other threads reach the session only through {@link #withSession}.
+ * Tracks this node's Raft role. Opens a {@link LeaderSession} when the node becomes leader and
+ * drops it when the node steps down. Other threads reach the session only through {@link
+ * #withSession}.
  */
 final class AtomixLeaderTracker {
     private static final Logger LOG = LoggerFactory.getLogger(AtomixLeaderTracker.class);
@@ -36,10 +38,15 @@ final class AtomixLeaderTracker {
     private volatile @Nullable LeaderSession session;
 
     /**
- * @param backoffResetInterval the interval at which the backoff for unresponsive followers is reset
- * @param leadership updated on every leadership change
- */
-    AtomixLeaderTracker(NodeName self, Duration backoffResetInterval, AtomixServer node, LeadershipNotifier leadership) {
+     * @param backoffResetInterval the interval at which the backoff for unresponsive followers is
+     *     reset
+     * @param leadership updated on every leadership change
+     */
+    AtomixLeaderTracker(
+            NodeName self,
+            Duration backoffResetInterval,
+            AtomixServer node,
+            LeadershipNotifier leadership) {
         this.self = self;
         this.backoffResetInterval = backoffResetInterval;
         this.node = node;
@@ -52,8 +59,9 @@ final class AtomixLeaderTracker {
     }
 
     /**
- * Handles a role change on the Raft thread. Atomix reports an uncontested election twice; the duplicate is ignored.
- */
+     * Handles a role change on the Raft thread. Atomix reports an uncontested election twice; the
+     * duplicate is ignored.
+     */
     void onRoleChange(RaftServer.Role role) {
         if (role == RaftServer.Role.LEADER && raft.getTerm() == lastLeaderTerm) {
             return;
@@ -75,17 +83,17 @@ final class AtomixLeaderTracker {
         }
     }
 
-    /**
- * Drops the session at shutdown. Called on the Raft thread.
- */
+    /** Drops the session at shutdown. Called on the Raft thread. */
     void stop() {
         session = null;
     }
 
     /**
- * Runs an action with the leader session on the Raft thread.
- * @return the action's result or failure; fails with {@link NotLeaderException} if this node does not lead
- */
+     * Runs an action with the leader session on the Raft thread.
+     *
+     * @return the action's result or failure; fails with {@link NotLeaderException} if this node
+     *     does not lead
+     */
     CompletableFuture<Long> withSession(Function<LeaderSession, CompletableFuture<Long>> action) {
         CompletableFuture<Long> result = new CompletableFuture<>();
         raft.getThreadContext()
@@ -101,7 +109,8 @@ final class AtomixLeaderTracker {
                                         if (error == null) {
                                             result.complete(index);
                                         } else {
-                                            result.completeExceptionally(LeaderEndpoint.unwrap(error));
+                                            result.completeExceptionally(
+                                                    LeaderEndpoint.unwrap(error));
                                         }
                                     });
                 });
@@ -119,8 +128,9 @@ final class AtomixLeaderTracker {
     }
 
     /**
- * Resets the followers' failure counts periodically on the Raft thread while this term lasts. Atomix backs off for up to a minute, which would leave a restarted follower behind.
- */
+     * Resets the followers' failure counts periodically on the Raft thread while this term lasts.
+     * Atomix backs off for up to a minute, which would leave a restarted follower behind.
+     */
     private void resetFollowerBackoff(LeaderSession current) {
         if (session == null || node.isClosed() || current.term() != raft.getTerm()) {
             return;

@@ -12,6 +12,7 @@ import java.util.Optional;
 
 /**
  * The settings of one node of the Atomix engine.
+ *
  * @param cluster the name of the control cluster; nodes of other clusters are rejected
  * @param peers all nodes, including this one
  * @param directory this node's directory on durable storage
@@ -26,9 +27,7 @@ public record AtomixOptions(
         RaftTiming timing,
         int segmentBytes,
         Optional<CredentialSource> credentials) {
-    /**
- * The size limit of a journal entry. {@link CommandFragments} splits larger commands.
- */
+    /** The size limit of a journal entry. {@link CommandFragments} splits larger commands. */
     static final int MAX_ENTRY_BYTES = CommandFragments.MAX_FRAGMENT_BYTES + 4 * 1024;
 
     public AtomixOptions {
@@ -43,9 +42,7 @@ public record AtomixOptions(
         }
     }
 
-    /**
- * Returns the directory that Atomix manages.
- */
+    /** Returns the directory that Atomix manages. */
     Path journalDirectory() {
         return directory.resolve("raft");
     }

@@ -30,7 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Atomix's server-to-server protocol over Portolan's {@link PeerTransport}. Adds the durability that Atomix lacks through {@link AppendEntriesGuard} and {@link RequestVoteGuard}.
+ * Atomix's server-to-server protocol over Portolan's {@link PeerTransport}. Adds the durability
+ * that Atomix lacks through {@link AppendEntriesGuard} and {@link RequestVoteGuard}.
  */
 final class AtomixPeerProtocol extends ServerOnlyProtocol {
     private final PeerTransport transport;
@@ -53,16 +54,12 @@ final class AtomixPeerProtocol extends ServerOnlyProtocol {
         this.bulkTimeout = bulkTimeout;
     }
 
-    /**
- * Connects the guards to the server. Must be called once, before the transport starts.
- */
+    /** Connects the guards to the server. Must be called once, before the transport starts. */
     void initializeGuards(FsyncGuard fsync, AppendEntriesGuard.ServerHooks server) {
         appendGuard.initialize(fsync, server);
     }
 
-    /**
- * Returns true if the guard for AppendEntries is installed.
- */
+    /** Returns true if the guard for AppendEntries is installed. */
     boolean isGuarded() {
         return appendGuard.isInstalled();
     }
@@ -86,7 +83,8 @@ final class AtomixPeerProtocol extends ServerOnlyProtocol {
         if (!voteGuard.tryVoteForSelf(request)) {
             return CompletableFuture.failedFuture(
                     new IllegalStateException(
-                            "this node has already voted for another candidate in term " + request.term()));
+                            "this node has already voted for another candidate in term "
+                                    + request.term()));
         }
         return send(memberId, AtomixRpcs.VOTE, request, electionTimeout);
     }

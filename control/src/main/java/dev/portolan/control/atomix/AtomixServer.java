@@ -28,7 +28,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The Atomix Raft server with its guards: {@link FsyncGuard}, {@link AtomixVoteFile} and {@link ReadAheadGuard}. Stops the process on errors after which Atomix would continue with corrupt state.
+ * The Atomix Raft server with its guards: {@link FsyncGuard}, {@link AtomixVoteFile} and {@link
+ * ReadAheadGuard}. Stops the process on errors after which Atomix would continue with corrupt
+ * state.
  */
 final class AtomixServer {
     private static final Logger LOG = LoggerFactory.getLogger(AtomixServer.class);
@@ -37,13 +39,15 @@ final class AtomixServer {
     private static final int THREADS = 2;
 
     /**
- * The delay before the apply thread waits for a snapshot file. Must be below the ten seconds after which Atomix completes a snapshot and compacts the log.
- */
+     * The delay before the apply thread waits for a snapshot file. Must be below the ten seconds
+     * after which Atomix completes a snapshot and compacts the log.
+     */
     private static final Duration SNAPSHOT_SYNC_DELAY = Duration.ofSeconds(5);
 
     /**
- * Atomix adds entries to a batch until it reaches 32 KiB, so a batch may end with an entry of maximum size.
- */
+     * Atomix adds entries to a batch until it reaches 32 KiB, so a batch may end with an entry of
+     * maximum size.
+     */
     private static final int MAX_BULK_MESSAGE_BYTES = AtomixOptions.MAX_ENTRY_BYTES + 256 * 1024;
 
     private final AtomixOptions options;
@@ -57,11 +61,11 @@ final class AtomixServer {
     private volatile boolean closed;
 
     /**
- * @param durableIndex persists the highest index synced to disk
- * @param state receives the committed commands
- * @param appliedIndex advanced after each command
- * @throws IOException if the directory cannot be used
- */
+     * @param durableIndex persists the highest index synced to disk
+     * @param state receives the committed commands
+     * @param appliedIndex advanced after each command
+     * @throws IOException if the directory cannot be used
+     */
     AtomixServer(
             AtomixOptions options,
             PeerTransport transport,
@@ -101,7 +105,8 @@ final class AtomixServer {
                         true);
         this.fsync =
                 new FsyncGuard(
-                        new AtomixJournal(raft.getLogWriter(), new DirectorySyncer(journalDirectory)),
+                        new AtomixJournal(
+                                raft.getLogWriter(), new DirectorySyncer(journalDirectory)),
                         durableIndex::advanceTo,
                         fatalHandler);
         service.complete(
@@ -117,9 +122,7 @@ final class AtomixServer {
                                         .schedule(SNAPSHOT_SYNC_DELAY, task)));
     }
 
-    /**
- * Returns Atomix's server context. Most of it may be used only on the Raft thread.
- */
+    /** Returns Atomix's server context. Most of it may be used only on the Raft thread. */
     RaftContext raft() {
         return raft;
     }
@@ -128,9 +131,7 @@ final class AtomixServer {
         return fsync;
     }
 
-    /**
- * Returns a handler that ignores errors once this server is closed.
- */
+    /** Returns a handler that ignores errors once this server is closed. */
     FatalHandler fatalHandler() {
         return fatalHandler;
     }
@@ -140,10 +141,12 @@ final class AtomixServer {
     }
 
     /**
- * Installs the guards and checks the stored state. Call before {@link #bootstrap}.
- * @param onRoleChange called on the Raft thread
- * @throws IllegalStateException if a guard fails its self-check or the directory belongs to other peers
- */
+     * Installs the guards and checks the stored state. Call before {@link #bootstrap}.
+     *
+     * @param onRoleChange called on the Raft thread
+     * @throws IllegalStateException if a guard fails its self-check or the directory belongs to
+     *     other peers
+     */
     void installGuards(Consumer<RaftServer.Role> onRoleChange) {
         checkGuards();
         checkPeers();
@@ -160,9 +163,7 @@ final class AtomixServer {
         raft.addRoleChangeListener(onRoleChange);
     }
 
-    /**
- * Forms or rejoins the Raft cluster in the background.
- */
+    /** Forms or rejoins the Raft cluster in the background. */
     void bootstrap() {
         Set<MemberId> members =
                 options.peers().stream()
@@ -174,47 +175,48 @@ final class AtomixServer {
                         .whenComplete((done, error) -> {
                             if (error != null) {
                                 fatalHandler.stop(
-                                        "this node could not join the control cluster",
-                                        error);
+                                        "this node could not join the control cluster", error);
                             }
                         });
     }
 
     /**
- * Opens the session for a term that this node has just won. Called and completed on the Raft thread.
- */
+     * Opens the session for a term that this node has just won. Called and completed on the Raft
+     * thread.
+     */
     CompletableFuture<LeaderSession> openLeaderSession() {
         return LeaderSession.open(raft, fsync, appliedIndex::get, serviceType);
     }
 
     /**
- * Returns true if the guards are active and the session's first entry is on disk; otherwise reports a fatal error. Called on the Raft thread before a new leader serves requests.
- */
+     * Returns true if the guards are active and the session's first entry is on disk; otherwise
+     * reports a fatal error. Called on the Raft thread before a new leader serves requests.
+     */
     boolean verifyDurability(LeaderSession session) {
         fsync.syncBeforeApply(session.term(), raft.getLogWriter().getLastIndex());
         if (protocol.isGuarded() && session.isDurable()) {
             return true;
         }
         fatalHandler.stop(
-                "the fsync guard is not active: entries could be acknowledged before they are on disk",
+                "the fsync guard is not active: entries could be acknowledged before they are on"
+                        + " disk",
                 new IllegalStateException(
                         "guarded=" + protocol.isGuarded() + " forced=" + session.isDurable()));
         return false;
     }
 
     /**
- * Marks the server as closed, which suppresses fatal errors.
- * @return true on the first call
- */
+     * Marks the server as closed, which suppresses fatal errors.
+     *
+     * @return true on the first call
+     */
     synchronized boolean beginClose() {
         boolean first = !closed;
         closed = true;
         return first;
     }
 
-    /**
- * Stops the server without notifying its peers.
- */
+    /** Stops the server without notifying its peers. */
     void close(Runnable onRaftThread) {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         raft.getThreadContext()
@@ -234,8 +236,9 @@ final class AtomixServer {
     }
 
     /**
- * Lowers the durable index before a truncation, but never below the commit index. Called on the Raft thread.
- */
+     * Lowers the durable index before a truncation, but never below the commit index. Called on the
+     * Raft thread.
+     */
     private void beforeTruncate(long lastRetainedIndex) {
         durableIndex.rewindTo(Math.max(lastRetainedIndex, raft.getCommitIndex()));
     }
@@ -243,17 +246,22 @@ final class AtomixServer {
     private void checkGuards() {
         if (raft.getStorage().storageLevel() != StorageLevel.DISK) {
             throw new IllegalStateException(
-                    "the journal must use storage level DISK, not " + raft.getStorage().storageLevel());
+                    "the journal must use storage level DISK, not "
+                            + raft.getStorage().storageLevel());
         }
         long before = fsync.fsyncCount();
         fsync.syncBeforeAck(raft.getTerm());
         if (fsync.fsyncCount() != before + 1) {
-            throw new IllegalStateException("self-check failed: the fsync guard did not sync the journal");
+            throw new IllegalStateException(
+                    "self-check failed: the fsync guard did not sync the journal");
         }
         long last = raft.getLogWriter().getLastIndex();
         if (durableIndex.index() < last) {
             throw new IllegalStateException(
-                    "self-check failed: entry " + last + " was synced, but the recorded durable index is " + durableIndex.index());
+                    "self-check failed: entry "
+                            + last
+                            + " was synced, but the recorded durable index is "
+                            + durableIndex.index());
         }
     }
 
@@ -268,7 +276,12 @@ final class AtomixServer {
                         .collect(Collectors.toSet());
         if (!storedPeers.isEmpty() && !storedPeers.equals(configuredPeers)) {
             throw new IllegalStateException(
-                    options.directory() + " belongs to a control cluster of " + storedPeers + ", but the settings list " + configuredPeers + "; configure the peers that it was created with");
+                    options.directory()
+                            + " belongs to a control cluster of "
+                            + storedPeers
+                            + ", but the settings list "
+                            + configuredPeers
+                            + "; configure the peers that it was created with");
         }
     }
 }

@@ -16,9 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * The Atomix primitive type of the command log, and a registry that contains only this type.
- */
+/** The Atomix primitive type of the command log, and a registry that contains only this type. */
 @SuppressWarnings("rawtypes")
 final class AtomixServiceType
         implements PrimitiveType<PrimitiveBuilder, PrimitiveConfig, SyncPrimitive>,
@@ -26,13 +24,15 @@ final class AtomixServiceType
     private static final String NAME = "portolan-log";
 
     /**
- * The Kryo registration ID that Atomix assigns to {@code ServiceConfig}. Stored in every log, so it must not change.
- */
+     * The Kryo registration ID that Atomix assigns to {@code ServiceConfig}. Stored in every log,
+     * so it must not change.
+     */
     private static final int SERVICE_CONFIG_ID = 56;
 
     /**
- * A Kryo namespace with only {@code ServiceConfig}, which has no fields. The bytes may come from another node's snapshot, and must not deserialize to any other class.
- */
+     * A Kryo namespace with only {@code ServiceConfig}, which has no fields. The bytes may come
+     * from another node's snapshot, and must not deserialize to any other class.
+     */
     private static final Namespace CONFIG_NAMESPACE =
             Namespace.builder()
                     .nextId(SERVICE_CONFIG_ID)
@@ -55,16 +55,12 @@ final class AtomixServiceType
         return CONFIG_NAMESPACE;
     }
 
-    /**
- * Returns the empty service configuration in Atomix's serialized form.
- */
+    /** Returns the empty service configuration in Atomix's serialized form. */
     static byte[] configuration() {
         return CONFIG_NAMESPACE.serialize(new ServiceConfig());
     }
 
-    /**
- * Returns the wire codec for this log's entries.
- */
+    /** Returns the wire codec for this log's entries. */
     static AtomixEntryCodec entryCodec() {
         return new AtomixEntryCodec(NAME, configuration(), LeaderSession.WRITE);
     }

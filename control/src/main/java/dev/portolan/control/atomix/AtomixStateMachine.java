@@ -22,16 +22,16 @@ import java.util.function.LongSupplier;
 import java.util.zip.CRC32;
 
 /**
- * The Atomix service that applies committed commands to a {@link StateMachine}. Atomix logs and ignores exceptions from a service, so this class treats them as fatal itself.
- * 
- * <p>A snapshot holds a format version, the applied index, the state, and any partly assembled command ({@link CommandAssembler}). The last two each have a checksum and a length.
+ * The Atomix service that applies committed commands to a {@link StateMachine}. Atomix logs and
+ * ignores exceptions from a service, so this class treats them as fatal itself.
+ *
+ * <p>A snapshot holds a format version, the applied index, the state, and any partly assembled
+ * command ({@link CommandAssembler}). The last two each have a checksum and a length.
  */
 final class AtomixStateMachine implements PrimitiveService {
     private static final int FORMAT = 2;
 
-    /**
- * The older snapshot format, from when every command was a single entry.
- */
+    /** The older snapshot format, from when every command was a single entry. */
     private static final int FORMAT_WITHOUT_FRAGMENTS = 1;
 
     private final StateMachine state;
@@ -44,14 +44,16 @@ final class AtomixStateMachine implements PrimitiveService {
     private final Serializer serializer = Serializer.using(Namespaces.BASIC);
 
     /**
- * The last index in the restored snapshot. Atomix may deliver entries up to it again; they are skipped.
- */
+     * The last index in the restored snapshot. Atomix may deliver entries up to it again; they are
+     * skipped.
+     */
     private long restoredIndex;
 
     /**
- * @param currentTerm supplies this node's current term
- * @param beforeCompaction schedules a task on the apply thread, to run before Atomix compacts the log for the snapshot being taken
- */
+     * @param currentTerm supplies this node's current term
+     * @param beforeCompaction schedules a task on the apply thread, to run before Atomix compacts
+     *     the log for the snapshot being taken
+     */
     AtomixStateMachine(
             StateMachine state,
             AppliedIndex appliedIndex,
@@ -87,7 +89,11 @@ final class AtomixStateMachine implements PrimitiveService {
 
     private void apply(LogIndex index, Term entryTerm, byte[] command) {
         if (index.value() <= appliedIndex.get()) {
-            throw new IllegalStateException("entry " + index.value() + " is out of order: the applied index is " + appliedIndex.get());
+            throw new IllegalStateException(
+                    "entry "
+                            + index.value()
+                            + " is out of order: the applied index is "
+                            + appliedIndex.get());
         }
         state.apply(index, entryTerm, command);
         appliedIndex.advance(index.value());
@@ -103,7 +109,8 @@ final class AtomixStateMachine implements PrimitiveService {
             writeChecksummed(output, bytes);
             writeChecksummed(output, assembler.save());
         } catch (RuntimeException | Error e) {
-            fatalHandler.stop("a snapshot at entry " + appliedIndex.get() + " could not be taken", e);
+            fatalHandler.stop(
+                    "a snapshot at entry " + appliedIndex.get() + " could not be taken", e);
             throw e;
         }
     }

@@ -14,7 +14,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32;
 
 /**
- * The durable record of this node's latest vote (Raft's {@code votedFor}) and its term. Atomix forgets its vote when it finds or loses a leader, and could otherwise vote twice in one term. Thread-safe.
+ * The durable record of this node's latest vote (Raft's {@code votedFor}) and its term. Atomix
+ * forgets its vote when it finds or loses a leader, and could otherwise vote twice in one term.
+ * Thread-safe.
  */
 final class AtomixVoteFile {
     private static final int FORMAT = 1;
@@ -24,9 +26,10 @@ final class AtomixVoteFile {
     private String votedFor;
 
     /**
- * Loads the vote if the file exists.
- * @throws IllegalStateException if the file is damaged
- */
+     * Loads the vote if the file exists.
+     *
+     * @throws IllegalStateException if the file is damaged
+     */
     AtomixVoteFile(Path file) {
         this.file = file;
         this.votedFor = "";
@@ -36,8 +39,9 @@ final class AtomixVoteFile {
     }
 
     /**
- * Records a vote on disk. Returns false if this node has voted for another candidate in that term, or in a later term.
- */
+     * Records a vote on disk. Returns false if this node has voted for another candidate in that
+     * term, or in a later term.
+     */
     synchronized boolean tryVote(long requestTerm, String requestCandidate) {
         if (requestTerm < term || (requestTerm == term && !requestCandidate.equals(votedFor))) {
             return false;
@@ -56,7 +60,10 @@ final class AtomixVoteFile {
             long checksum = bytes.getLong();
             if (checksum != checksum(bytes.slice()) || bytes.getInt() != FORMAT) {
                 throw new IllegalStateException(
-                        file + " is damaged or has an unsupported format; remove this node from the control cluster and add it again with an empty data directory");
+                        file
+                                + " is damaged or has an unsupported format; remove this node from"
+                                + " the control cluster and add it again with an empty data"
+                                + " directory");
             }
             term = bytes.getLong();
             byte[] name = new byte[bytes.remaining()];

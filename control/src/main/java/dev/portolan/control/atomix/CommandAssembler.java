@@ -6,12 +6,12 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Reassembles commands from log entries that {@link CommandFragments} produced. A partly assembled command is replicated state, so every snapshot includes {@link #save}. Incomplete fragment sequences are discarded; their command was never acknowledged. Not thread-safe.
+ * Reassembles commands from log entries that {@link CommandFragments} produced. A partly assembled
+ * command is replicated state, so every snapshot includes {@link #save}. Incomplete fragment
+ * sequences are discarded; their command was never acknowledged. Not thread-safe.
  */
 final class CommandAssembler {
-    /**
- * A consumer of complete commands.
- */
+    /** A consumer of complete commands. */
     @FunctionalInterface
     interface Receiver {
         void accept(Term term, byte[] command);
@@ -23,9 +23,10 @@ final class CommandAssembler {
     private int fragmentCount;
 
     /**
- * Adds an entry, and passes the command to the receiver if it is now complete.
- * @throws IllegalStateException if the entry is malformed
- */
+     * Adds an entry, and passes the command to the receiver if it is now complete.
+     *
+     * @throws IllegalStateException if the entry is malformed
+     */
     void add(byte[] entry, Receiver receiver) {
         CommandFragments.Fragment fragment = CommandFragments.read(entry);
         if (fragment.number() == 0) {
@@ -48,9 +49,7 @@ final class CommandAssembler {
         }
     }
 
-    /**
- * Serializes the partly assembled command.
- */
+    /** Serializes the partly assembled command. */
     byte[] save() {
         return ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES + bytes.size())
                 .putLong(term)
@@ -60,9 +59,7 @@ final class CommandAssembler {
                 .array();
     }
 
-    /**
- * Resumes from the output of {@link #save}.
- */
+    /** Resumes from the output of {@link #save}. */
     void restore(byte[] saved) {
         ByteBuffer buffer = ByteBuffer.wrap(saved);
         reset();
@@ -72,9 +69,7 @@ final class CommandAssembler {
         bytes.write(saved, buffer.position(), buffer.remaining());
     }
 
-    /**
- * Discards the partly assembled command.
- */
+    /** Discards the partly assembled command. */
     void reset() {
         bytes.reset();
         term = 0;

@@ -8,28 +8,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The payload format of Atomix log entries: a whole command, or one fragment of a large command. Entries are kept small because an Atomix reader at the end of the log copies twice the maximum entry size from the file on every poll.
- * 
+ * The payload format of Atomix log entries: a whole command, or one fragment of a large command.
+ * Entries are kept small because an Atomix reader at the end of the log copies twice the maximum
+ * entry size from the file on every poll.
+ *
  * <pre>
  * command    term (8 bytes, not negative)  payload
  * fragment   ~term (8)  number from 0 (4)  fragment count (4)  payload
  * </pre>
- * 
- * 
- * 
- * <p>The fragments of a command are consecutive entries of one term. A leader that is deposed midway leaves an incomplete sequence, which is ignored.
+ *
+ * <p>The fragments of a command are consecutive entries of one term. A leader that is deposed
+ * midway leaves an incomplete sequence, which is ignored.
  */
 final class CommandFragments {
-    /**
- * The maximum number of command bytes in one entry.
- */
+    /** The maximum number of command bytes in one entry. */
     static final int MAX_FRAGMENT_BYTES = 64 * 1024;
 
     private CommandFragments() {}
 
-    /**
- * Returns the entry payloads for a command, in order. A small command needs only one.
- */
+    /** Returns the entry payloads for a command, in order. A small command needs only one. */
     static List<byte[]> split(long term, byte[] command) {
         if (command.length <= MAX_FRAGMENT_BYTES) {
             return List.of(
@@ -55,16 +52,18 @@ final class CommandFragments {
     }
 
     /**
- * A decoded entry.
- * @param number the zero-based position within the command
- * @param count the number of fragments; 1 for a whole command
- */
+     * A decoded entry.
+     *
+     * @param number the zero-based position within the command
+     * @param count the number of fragments; 1 for a whole command
+     */
     record Fragment(Term term, int number, int count, ByteBuffer bytes) {}
 
     /**
- * Decodes an entry.
- * @throws IllegalStateException if the entry is malformed
- */
+     * Decodes an entry.
+     *
+     * @throws IllegalStateException if the entry is malformed
+     */
     static Fragment read(byte[] entry) {
         if (entry.length < Long.BYTES) {
             throw new IllegalStateException("truncated log entry of " + entry.length + " bytes");
@@ -75,7 +74,8 @@ final class CommandFragments {
             return new Fragment(new Term(term), 0, 1, bytes.slice());
         }
         if (bytes.remaining() < 2 * Integer.BYTES) {
-            throw new IllegalStateException("truncated command fragment of " + entry.length + " bytes");
+            throw new IllegalStateException(
+                    "truncated command fragment of " + entry.length + " bytes");
         }
         int number = bytes.getInt();
         int count = bytes.getInt();

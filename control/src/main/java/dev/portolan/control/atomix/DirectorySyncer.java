@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Syncs a directory in which Atomix creates files. A new file can disappear in a power failure, even after its own fsync, unless its directory is synced too. Thread-safe.
+ * Syncs a directory in which Atomix creates files. A new file can disappear in a power failure,
+ * even after its own fsync, unless its directory is synced too. Thread-safe.
  */
 final class DirectorySyncer {
     private final Path directory;
@@ -22,9 +23,10 @@ final class DirectorySyncer {
     }
 
     /**
- * Syncs the directory if files were added or removed since the last call.
- * @return true if it was synced
- */
+     * Syncs the directory if files were added or removed since the last call.
+     *
+     * @return true if it was synced
+     */
     synchronized boolean syncIfChanged() throws IOException {
         Set<Path> names;
         try (Stream<Path> files = Files.list(directory)) {

@@ -25,23 +25,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * The Atomix session through which the leader appends commands and serves read indexes during one term.
- * 
- * <p>The session is the log's only client and numbers its own commands, so it needs no keep-alive threads or retries, and never expires. Once its opening entry is applied, all entries of earlier terms are applied too. Confined to the Raft thread.
+ * The Atomix session through which the leader appends commands and serves read indexes during one
+ * term.
+ *
+ * <p>The session is the log's only client and numbers its own commands, so it needs no keep-alive
+ * threads or retries, and never expires. Once its opening entry is applied, all entries of earlier
+ * terms are applied too. Confined to the Raft thread.
  */
 final class LeaderSession {
     static final OperationId WRITE = OperationId.command("w");
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSession.class);
 
-    /**
- * The session never times out; the next leader closes it.
- */
+    /** The session never times out; the next leader closes it. */
     private static final long NO_TIMEOUT = Long.MAX_VALUE / 4;
 
     /**
- * The number of commands after which Atomix's response cache is cleared. The cache serves retries, which this session never sends.
- */
+     * The number of commands after which Atomix's response cache is cleared. The cache serves
+     * retries, which this session never sends.
+     */
     private static final int TRIM_INTERVAL_COMMANDS = 512;
 
     private final RaftContext raft;
@@ -70,9 +72,11 @@ final class LeaderSession {
     }
 
     /**
- * Opens the session for a term that this node has just won. Completes on the Raft thread once the opening entry is applied.
- * @param appliedIndex supplies the index of the last locally applied command
- */
+     * Opens the session for a term that this node has just won. Completes on the Raft thread once
+     * the opening entry is applied.
+     *
+     * @param appliedIndex supplies the index of the last locally applied command
+     */
     static CompletableFuture<LeaderSession> open(
             RaftContext raft, FsyncGuard fsync, LongSupplier appliedIndex, AtomixServiceType type) {
         long term = raft.getTerm();
@@ -94,9 +98,11 @@ final class LeaderSession {
                     if (response.status() != RaftResponse.Status.OK
                             || raft.getTerm() != term
                             || !raft.isLeader()) {
-                        throw new IllegalStateException("lost leadership of term " + term + " before its session opened");
+                        throw new IllegalStateException(
+                                "lost leadership of term " + term + " before its session opened");
                     }
-                    return new LeaderSession(raft, fsync, appliedIndex, role, term, response.session());
+                    return new LeaderSession(
+                            raft, fsync, appliedIndex, role, term, response.session());
                 },
                 raft.getThreadContext());
     }
@@ -106,15 +112,17 @@ final class LeaderSession {
     }
 
     /**
- * Returns true if the session's opening entry is on this node's disk, as every applied entry must be.
- */
+     * Returns true if the session's opening entry is on this node's disk, as every applied entry
+     * must be.
+     */
     boolean isDurable() {
         return fsync.isDurable(term, sessionId);
     }
 
     /**
- * Appends a command. The future yields its index once it is durable on a majority and applied locally.
- */
+     * Appends a command. The future yields its index once it is durable on a majority and applied
+     * locally.
+     */
     CompletableFuture<Long> append(byte[] command) {
         CompletableFuture<Long> index = CompletableFuture.completedFuture(0L);
         for (byte[] entry : CommandFragments.split(term, command)) {
@@ -146,8 +154,10 @@ final class LeaderSession {
     }
 
     /**
- * Resubmits a command until Atomix accepts it. Atomix updates the expected sequence number from two threads without a lock, so the number can go backwards. A command that then looks early would be parked forever, along with all later ones.
- */
+     * Resubmits a command until Atomix accepts it. Atomix updates the expected sequence number from
+     * two threads without a lock, so the number can go backwards. A command that then looks early
+     * would be parked forever, along with all later ones.
+     */
     private CompletableFuture<CommandResponse> submitInOrder(CommandRequest request) {
         RaftSession raftSession = raft.getSessions().getSession(sessionId);
         if (raftSession == null) {
@@ -162,8 +172,9 @@ final class LeaderSession {
     }
 
     /**
- * Returns the current applied index once a majority confirms that this node still leads. The index covers every acknowledged command.
- */
+     * Returns the current applied index once a majority confirms that this node still leads. The
+     * index covers every acknowledged command.
+     */
     CompletableFuture<Long> readIndex() {
         long index = appliedIndex.getAsLong();
         return leadershipCheck.confirm().thenApply(confirmed -> index);
@@ -198,10 +209,11 @@ final class LeaderSession {
                                             .withSessionIds(new long[] {sessionId})
                                             .withCommandSequences(
                                                     new long[] {raftSession.getCommandSequence()})
-                                            .withEventIndexes(new long[] {raftSession.getEventIndex()})
+                                            .withEventIndexes(
+                                                    new long[] {raftSession.getEventIndex()})
                                             .build())
-                            .whenComplete(
-                                    (response, error) -> LOG.debug("session={} trimmed", sessionId));
+                            .whenComplete((response, error) ->
+                                    LOG.debug("session={} trimmed", sessionId));
             fsync.onAppended();
         }
     }

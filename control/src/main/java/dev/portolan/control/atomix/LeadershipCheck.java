@@ -10,25 +10,29 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Confirms that this node still leads by sending an empty AppendEntries, which also carries the commit index (Raft paper, section 5.2; dissertation, section 6.4).
- * 
- * <p>Replaces Atomix's heartbeat round, which compares millisecond timestamps and resends until the clock advances. Confined to the Raft thread.
+ * Confirms that this node still leads by sending an empty AppendEntries, which also carries the
+ * commit index (Raft paper, section 5.2; dissertation, section 6.4).
+ *
+ * <p>Replaces Atomix's heartbeat round, which compares millisecond timestamps and resends until the
+ * clock advances. Confined to the Raft thread.
  */
 final class LeadershipCheck {
     private final RaftContext raft;
     private final long term;
 
     /**
- * @param term the leader's term; its log must already contain an entry of that term
- */
+     * @param term the leader's term; its log must already contain an entry of that term
+     */
     LeadershipCheck(RaftContext raft, long term) {
         this.raft = raft;
         this.term = term;
     }
 
     /**
- * Sends one heartbeat round. The future completes, on any thread, once a quorum has responded in this term, which proves that this node led at the time of the call. Fails without a quorum.
- */
+     * Sends one heartbeat round. The future completes, on any thread, once a quorum has responded
+     * in this term, which proves that this node led at the time of the call. Fails without a
+     * quorum.
+     */
     CompletableFuture<Void> confirm() {
         if (raft.getTerm() != term || !raft.isLeader()) {
             return CompletableFuture.failedFuture(new NotLeaderException());

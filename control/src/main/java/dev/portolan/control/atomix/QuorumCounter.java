@@ -5,7 +5,8 @@ import dev.portolan.control.log.NotLeaderException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Counts the responses to one heartbeat round until a quorum is reached or has become impossible. Thread-safe.
+ * Counts the responses to one heartbeat round until a quorum is reached or has become impossible.
+ * Thread-safe.
  */
 final class QuorumCounter {
     private final CompletableFuture<Void> quorum = new CompletableFuture<>();
@@ -14,9 +15,9 @@ final class QuorumCounter {
     private int outstanding;
 
     /**
- * @param needed the number of acknowledgements required; zero completes at once
- * @param peerCount the number of peers, each of which responds exactly once
- */
+     * @param needed the number of acknowledgements required; zero completes at once
+     * @param peerCount the number of peers, each of which responds exactly once
+     */
     QuorumCounter(int needed, int peerCount) {
         this.acksNeeded = needed;
         this.outstanding = peerCount;
@@ -34,8 +35,9 @@ final class QuorumCounter {
     }
 
     /**
- * Returns a future that completes on quorum, and fails with {@link NotLeaderException} as soon as a quorum is impossible.
- */
+     * Returns a future that completes on quorum, and fails with {@link NotLeaderException} as soon
+     * as a quorum is impossible.
+     */
     CompletableFuture<Void> quorum() {
         return quorum;
     }

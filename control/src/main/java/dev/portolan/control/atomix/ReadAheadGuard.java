@@ -9,8 +9,12 @@ import java.util.List;
 
 /**
  * A workaround for stale read-ahead buffers in Atomix's journal readers.
- * 
- * <p>When a follower's log is truncated and rewritten, as happens to a returning leader, Atomix rewinds only the readers past the truncation point. An earlier reader continues from its buffer, returns entries that were never committed, and then stalls in the middle of an entry until the node restarts. This class discards the buffers after every truncation. Confined to the Raft thread.
+ *
+ * <p>When a follower's log is truncated and rewritten, as happens to a returning leader, Atomix
+ * rewinds only the readers past the truncation point. An earlier reader continues from its buffer,
+ * returns entries that were never committed, and then stalls in the middle of an entry until the
+ * node restarts. This class discards the buffers after every truncation. Confined to the Raft
+ * thread.
  */
 final class ReadAheadGuard {
     private final List<JournalReader<?>> readers;
@@ -20,25 +24,29 @@ final class ReadAheadGuard {
     }
 
     /**
- * Returns a guard for the readers of the server's role and of its state machine. The latter is found by reflection.
- * @throws IllegalStateException if the Atomix version lacks the expected field
- */
+     * Returns a guard for the readers of the server's role and of its state machine. The latter is
+     * found by reflection.
+     *
+     * @throws IllegalStateException if the Atomix version lacks the expected field
+     */
     static ReadAheadGuard of(RaftContext raft) {
         try {
             Field field = RaftServiceManager.class.getDeclaredField("reader");
             field.setAccessible(true);
-            if (field.get(raft.getServiceManager()) instanceof JournalReader<?> stateMachineReader) {
+            if (field.get(raft.getServiceManager())
+                    instanceof JournalReader<?> stateMachineReader) {
                 return new ReadAheadGuard(List.of(raft.getLogReader(), stateMachineReader));
             }
-            throw new IllegalStateException("unsupported Atomix version: RaftServiceManager.reader has type " + field.getType());
+            throw new IllegalStateException(
+                    "unsupported Atomix version: RaftServiceManager.reader has type "
+                            + field.getType());
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("unsupported Atomix version: cannot access RaftServiceManager.reader", e);
+            throw new IllegalStateException(
+                    "unsupported Atomix version: cannot access RaftServiceManager.reader", e);
         }
     }
 
-    /**
- * Makes every reader reload its next entry from the journal.
- */
+    /** Makes every reader reload its next entry from the journal. */
     void discardBuffers() {
         readers.forEach(reader -> reader.reset(reader.getNextIndex()));
     }

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Intercepts Atomix's RequestVote traffic, and persists every vote before it is granted, including a candidate's vote for itself.
+ * Intercepts Atomix's RequestVote traffic, and persists every vote before it is granted, including
+ * a candidate's vote for itself.
  */
 final class RequestVoteGuard {
     private final AtomixVoteFile voteFile;
@@ -18,16 +19,18 @@ final class RequestVoteGuard {
     }
 
     /**
- * Persists this node's vote for itself before it requests votes.
- * @return false if it has already voted for another candidate
- */
+     * Persists this node's vote for itself before it requests votes.
+     *
+     * @return false if it has already voted for another candidate
+     */
     boolean tryVoteForSelf(VoteRequest request) {
         return voteFile.tryVote(request.term(), request.candidate().id());
     }
 
     /**
- * Wraps the server's RequestVote handler, and turns a second vote in the same term into a denial.
- */
+     * Wraps the server's RequestVote handler, and turns a second vote in the same term into a
+     * denial.
+     */
     Function<VoteRequest, CompletableFuture<VoteResponse>> wrap(
             Function<VoteRequest, CompletableFuture<VoteResponse>> handler) {
         return request ->

@@ -26,13 +26,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Stubs for the unused parts of Atomix's server protocol. Portolan runs no Atomix clients, so client requests fail and their handlers are ignored. Unregistering does nothing, because the transport is closed as a whole.
+ * Stubs for the unused parts of Atomix's server protocol. Portolan runs no Atomix clients, so
+ * client requests fail and their handlers are ignored. Unregistering does nothing, because the
+ * transport is closed as a whole.
  */
 abstract class ServerOnlyProtocol implements RaftServerProtocol {
     private static <R> CompletableFuture<R> unsupported() {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException(
-                        "Atomix client requests are not supported; commands and reads use the leader session"));
+                        "Atomix client requests are not supported; commands and reads use the"
+                                + " leader session"));
     }
 
     @Override

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * An Atomix membership service with a fixed list of nodes. Failure detection is left to Raft: Atomix's gossip could declare a node dead, which would close sessions and start elections.
+ * An Atomix membership service with a fixed list of nodes. Failure detection is left to Raft:
+ * Atomix's gossip could declare a node dead, which would close sessions and start elections.
  */
 final class StaticMembership implements ClusterMembershipService {
     private final Member local;

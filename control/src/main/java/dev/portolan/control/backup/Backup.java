@@ -14,20 +14,30 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The state of a control cluster at one log index, with metadata. The file uses the snapshot format with the metadata before the state, so checksums cover every byte and truncation is detected.
+ * The state of a control cluster at one log index, with metadata. The file uses the snapshot format
+ * with the metadata before the state, so checksums cover every byte and truncation is detected.
  */
 public record Backup(BackupMetadata metadata, FederationState state) {
     public Backup {
-        if (!metadata.revision().equals(state.revision()) || metadata.objectCount() != state.size()) {
+        if (!metadata.revision().equals(state.revision())
+                || metadata.objectCount() != state.size()) {
             throw new IllegalArgumentException(
-                    "the metadata has revision " + metadata.revision() + " with " + metadata.objectCount() + " objects, but the state has revision " + state.revision() + " with " + state.size());
+                    "the metadata has revision "
+                            + metadata.revision()
+                            + " with "
+                            + metadata.objectCount()
+                            + " objects, but the state has revision "
+                            + state.revision()
+                            + " with "
+                            + state.size());
         }
     }
 
     /**
- * Streams the backup to {@code target} on the calling thread, and leaves the stream open.
- * @throws IOException if writing to {@code target} fails
- */
+     * Streams the backup to {@code target} on the calling thread, and leaves the stream open.
+     *
+     * @throws IOException if writing to {@code target} fails
+     */
     public void write(OutputStream target) throws IOException {
         try {
             SnapshotArchive.write(
@@ -42,9 +52,7 @@ public record Backup(BackupMetadata metadata, FederationState state) {
         }
     }
 
-    /**
- * Returns the number of objects of each resource type, sorted by type name.
- */
+    /** Returns the number of objects of each resource type, sorted by type name. */
     public Map<String, Integer> objectsByType() {
         Map<String, Integer> counts = new TreeMap<>();
         for (ResourceType type : state.types()) {

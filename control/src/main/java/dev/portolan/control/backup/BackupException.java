@@ -1,7 +1,8 @@
 package dev.portolan.control.backup;
 
 /**
- * A failure to create, read or restore a backup. The message names the file, the cause and the remedy.
+ * A failure to create, read or restore a backup. The message names the file, the cause and the
+ * remedy.
  */
 public final class BackupException extends RuntimeException {
     private static final long serialVersionUID = 1L;

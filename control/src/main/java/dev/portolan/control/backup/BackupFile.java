@@ -2,10 +2,10 @@ package dev.portolan.control.backup;
 
 import dev.portolan.control.disk.DataDirectories;
 import dev.portolan.control.snapshot.SnapshotArchive;
-import dev.portolan.control.snapshot.SnapshotException;
 import dev.portolan.control.snapshot.SnapshotDirectory;
-import dev.portolan.control.state.StateFormatException;
+import dev.portolan.control.snapshot.SnapshotException;
 import dev.portolan.control.state.SnapshotCodec;
+import dev.portolan.control.state.StateFormatException;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -21,7 +21,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * Reads, verifies and writes backup files. A file appears under its final name only when it is complete and on disk.
+ * Reads, verifies and writes backup files. A file appears under its final name only when it is
+ * complete and on disk.
  */
 public final class BackupFile {
     private static final String REMEDY = "use another copy of it, or another backup";
@@ -34,10 +35,13 @@ public final class BackupFile {
     }
 
     /**
- * Writes a backup to a temporary file, syncs and verifies it, and renames it. Only the owner can read the file, because it holds every Secret.
- * @param content the output of {@link Backup#write}
- * @throws BackupException if the file exists or cannot be written, or the content is incomplete; the temporary file is removed
- */
+     * Writes a backup to a temporary file, syncs and verifies it, and renames it. Only the owner
+     * can read the file, because it holds every Secret.
+     *
+     * @param content the output of {@link Backup#write}
+     * @throws BackupException if the file exists or cannot be written, or the content is
+     *     incomplete; the temporary file is removed
+     */
     public static BackupMetadata write(Path file, SnapshotDirectory.ContentWriter content) {
         Path target = file.toAbsolutePath();
         if (Files.exists(target)) {
@@ -55,7 +59,8 @@ public final class BackupFile {
         } catch (IOException e) {
             deleteAfterFailure(tempFile, e);
             throw new BackupException(
-                    file + " cannot be written (" + e.getMessage() + "): choose another location", e);
+                    file + " cannot be written (" + e.getMessage() + "): choose another location",
+                    e);
         } catch (RuntimeException e) {
             deleteAfterFailure(tempFile, e);
             throw e;
@@ -63,20 +68,24 @@ public final class BackupFile {
     }
 
     /**
- * Reads a backup, which verifies every checksum and that this version can decode the state.
- * @throws BackupException if the file is damaged, incomplete, not a backup, or in a newer format
- */
+     * Reads a backup, which verifies every checksum and that this version can decode the state.
+     *
+     * @throws BackupException if the file is damaged, incomplete, not a backup, or in a newer
+     *     format
+     */
     public static Backup read(Path file) {
         return withContent(
                 file,
                 content ->
-                        new Backup(BackupMetadata.read(content, file), SnapshotCodec.read(content)));
+                        new Backup(
+                                BackupMetadata.read(content, file), SnapshotCodec.read(content)));
     }
 
     /**
- * Verifies every checksum without loading the state into memory, and returns the metadata.
- * @throws BackupException in the same cases as {@link #read}
- */
+     * Verifies every checksum without loading the state into memory, and returns the metadata.
+     *
+     * @throws BackupException in the same cases as {@link #read}
+     */
     public static BackupMetadata verify(Path file) {
         return withContent(
                 file,
@@ -87,7 +96,8 @@ public final class BackupFile {
                 });
     }
 
-    private static void write(SnapshotDirectory.ContentWriter content, Path tempFile) throws IOException {
+    private static void write(SnapshotDirectory.ContentWriter content, Path tempFile)
+            throws IOException {
         Files.createFile(
                 tempFile,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -104,7 +114,11 @@ public final class BackupFile {
             return verify(tempFile);
         } catch (BackupException e) {
             throw new BackupException(
-                    file + " was not created because verification failed: try again, on another disk if this one is faulty (" + e.getMessage() + ")",
+                    file
+                            + " was not created because verification failed: try again, on another"
+                            + " disk if this one is faulty ("
+                            + e.getMessage()
+                            + ")",
                     e);
         }
     }
@@ -125,7 +139,10 @@ public final class BackupFile {
             throw new BackupException(String.valueOf(e.getMessage()), e);
         } catch (StateFormatException e) {
             throw new BackupException(
-                    file + " contains data that this version cannot read (" + e.getMessage() + "): use the version that wrote it, or a newer one",
+                    file
+                            + " contains data that this version cannot read ("
+                            + e.getMessage()
+                            + "): use the version that wrote it, or a newer one",
                     e);
         } catch (IllegalArgumentException e) {
             throw new BackupException(

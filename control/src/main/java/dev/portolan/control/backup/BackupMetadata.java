@@ -13,11 +13,14 @@ import java.time.Instant;
 
 /**
  * The header that describes a backup and precedes the state in the file.
+ *
  * @param cluster the name of the control cluster
  * @param takenAt the time at which the cluster had this state
- * @param complete true if the backup contains every write acknowledged by then; false for a backup from one node's files, where this is unknown
+ * @param complete true if the backup contains every write acknowledged by then; false for a backup
+ *     from one node's files, where this is unknown
  * @param index the log index up to which all entries are included
- * @param committedIndex the last index known to be committed; later entries may never have been acknowledged
+ * @param committedIndex the last index known to be committed; later entries may never have been
+ *     acknowledged
  */
 public record BackupMetadata(
         String cluster,
@@ -28,8 +31,9 @@ public record BackupMetadata(
         Revision revision,
         int objectCount) {
     /**
- * Differs from the first byte of any encoded state, which distinguishes a backup from a node's snapshot.
- */
+     * Differs from the first byte of any encoded state, which distinguishes a backup from a node's
+     * snapshot.
+     */
     private static final byte MAGIC = 'B';
 
     private static final int FORMAT = 1;
@@ -37,13 +41,14 @@ public record BackupMetadata(
     public BackupMetadata {
         if (committedIndex.compareTo(index) > 0) {
             throw new IllegalArgumentException(
-                    "committed index " + committedIndex.value() + " is beyond the last index " + index.value());
+                    "committed index "
+                            + committedIndex.value()
+                            + " is beyond the last index "
+                            + index.value());
         }
     }
 
-    /**
- * Returns the number of included entries that are not known to be committed.
- */
+    /** Returns the number of included entries that are not known to be committed. */
     public long possiblyUncommittedEntries() {
         return index.value() - committedIndex.value();
     }
@@ -63,15 +68,18 @@ public record BackupMetadata(
     }
 
     /**
- * Reads the metadata from the start of a backup's content.
- * @param file the path for error messages
- * @throws BackupException if the content is not a backup in a supported format
- */
+     * Reads the metadata from the start of a backup's content.
+     *
+     * @param file the path for error messages
+     * @throws BackupException if the content is not a backup in a supported format
+     */
     static BackupMetadata read(InputStream source, Path file) throws IOException {
         DataInputStream in = new DataInputStream(source);
         if (in.readByte() != MAGIC) {
             throw new BackupException(
-                    file + " is a node's own snapshot, not a backup: to back up the node's directory, run portolan backup create --data-dir");
+                    file
+                            + " is a node's own snapshot, not a backup: to back up the node's"
+                            + " directory, run portolan backup create --data-dir");
         }
         int format = in.readInt();
         if (format != FORMAT) {

@@ -1,10 +1,10 @@
 package dev.portolan.control.backup;
 
 import dev.portolan.control.log.LogIndex;
-import dev.portolan.control.state.StateTransition;
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.CommandCodec;
 import dev.portolan.control.state.FederationState;
+import dev.portolan.control.state.StateTransition;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
@@ -17,14 +17,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Replays the log of a stopped node and infers a lower bound for its commit index, which one node's files do not record.
- * 
- * <p>Clients see only committed revisions. A successful write with a revision precondition therefore shows that the log was committed up to the entry that produced that revision. Not thread-safe.
+ * Replays the log of a stopped node and infers a lower bound for its commit index, which one node's
+ * files do not record.
+ *
+ * <p>Clients see only committed revisions. A successful write with a revision precondition
+ * therefore shows that the log was committed up to the entry that produced that revision. Not
+ * thread-safe.
  */
 public final class OfflineLogReplay {
-    /**
- * The log index of each revision that is not yet known to be committed.
- */
+    /** The log index of each revision that is not yet known to be committed. */
     private final TreeMap<Revision, LogIndex> unprovenChanges = new TreeMap<>();
 
     private FederationState state;
@@ -32,8 +33,9 @@ public final class OfflineLogReplay {
     private LogIndex committedIndex;
 
     /**
- * @param index the last entry included in {@code state}, which is committed because the state comes from a snapshot
- */
+     * @param index the last entry included in {@code state}, which is committed because the state
+     *     comes from a snapshot
+     */
     public OfflineLogReplay(FederationState state, LogIndex index) {
         this.state = state;
         this.index = index;
@@ -41,9 +43,10 @@ public final class OfflineLogReplay {
     }
 
     /**
- * Applies the next command, unless the snapshot already includes it.
- * @throws dev.portolan.control.state.StateFormatException if a newer version wrote the command
- */
+     * Applies the next command, unless the snapshot already includes it.
+     *
+     * @throws dev.portolan.control.state.StateFormatException if a newer version wrote the command
+     */
     public void apply(LogIndex entryIndex, Term term, byte[] encoded) {
         if (entryIndex.compareTo(index) <= 0) {
             return;
@@ -70,16 +73,12 @@ public final class OfflineLogReplay {
         return state;
     }
 
-    /**
- * Returns the index of the last applied entry.
- */
+    /** Returns the index of the last applied entry. */
     public LogIndex index() {
         return index;
     }
 
-    /**
- * Returns the last index known to be committed.
- */
+    /** Returns the last index known to be committed. */
     public LogIndex committedIndex() {
         return committedIndex;
     }
@@ -89,12 +88,12 @@ public final class OfflineLogReplay {
                 || result instanceof StoreResult.PlanResult(PlanCommitter.Committed _);
     }
 
-    /**
- * Returns the revisions in the command's preconditions, which its sender must have read.
- */
+    /** Returns the revisions in the command's preconditions, which its sender must have read. */
     private static Stream<Revision> observedRevisions(StoreCommand command) {
         if (command instanceof StoreCommand.Transact transact) {
-            return transact.writes().stream().map(OfflineLogReplay::expectedRevision).flatMap(Optional::stream);
+            return transact.writes().stream()
+                    .map(OfflineLogReplay::expectedRevision)
+                    .flatMap(Optional::stream);
         }
         if (command instanceof StoreCommand.CommitPlan plan) {
             return Stream.concat(

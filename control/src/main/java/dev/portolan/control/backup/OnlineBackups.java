@@ -11,7 +11,8 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /**
- * Takes backups of a running node. The state is immutable, so it is encoded on the caller's thread while the node continues to apply writes.
+ * Takes backups of a running node. The state is immutable, so it is encoded on the caller's thread
+ * while the node continues to apply writes.
  */
 public final class OnlineBackups implements BackupSource {
     private final String cluster;
@@ -20,9 +21,9 @@ public final class OnlineBackups implements BackupSource {
     private final InstantSource clock;
 
     /**
- * @param readIndex obtains a read index and waits until it is applied locally
- * @param state supplies the latest local state
- */
+     * @param readIndex obtains a read index and waits until it is applied locally
+     * @param state supplies the latest local state
+     */
     public OnlineBackups(
             String cluster,
             Supplier<LogIndex> readIndex,
@@ -40,7 +41,8 @@ public final class OnlineBackups implements BackupSource {
         Instant takenAt = clock.instant();
         FederationState snapshot = state.get();
         BackupMetadata metadata =
-                new BackupMetadata(cluster, takenAt, true, index, index, snapshot.revision(), snapshot.size());
+                new BackupMetadata(
+                        cluster, takenAt, true, index, index, snapshot.revision(), snapshot.size());
         new Backup(metadata, snapshot).write(target);
     }
 }

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/**
- * A stack of resources that are closed in reverse order of opening. Not thread-safe.
- */
+/** A stack of resources that are closed in reverse order of opening. Not thread-safe. */
 public final class CloseableStack implements AutoCloseable {
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
@@ -16,8 +14,9 @@ public final class CloseableStack implements AutoCloseable {
     }
 
     /**
- * Closes all resources after a failed initialization, and adds any errors to {@code cause} as suppressed.
- */
+     * Closes all resources after a failed initialization, and adds any errors to {@code cause} as
+     * suppressed.
+     */
     public void closeOnFailure(Exception cause) {
         while (!resources.isEmpty()) {
             try {
@@ -28,9 +27,7 @@ public final class CloseableStack implements AutoCloseable {
         }
     }
 
-    /**
- * Closes all resources, even if some of them fail.
- */
+    /** Closes all resources, even if some of them fail. */
     @Override
     public void close() throws IOException {
         IOException failure = new IOException("cannot close all resources");

@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * An exclusive file lock that keeps other processes out of a data directory until it is closed or this process exits.
+ * An exclusive file lock that keeps other processes out of a data directory until it is closed or
+ * this process exits.
  */
 public final class DirectoryLock implements AutoCloseable {
     private final FileChannel channel;
@@ -20,9 +21,10 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /**
- * Locks the directory, creating it if necessary.
- * @throws IllegalStateException if this or another process already holds the lock
- */
+     * Locks the directory, creating it if necessary.
+     *
+     * @throws IllegalStateException if this or another process already holds the lock
+     */
     public static DirectoryLock acquire(Path directory) throws IOException {
         DataDirectories.createOwnerOnly(directory);
         FileChannel channel =

@@ -5,7 +5,9 @@ import java.io.UncheckedIOException;
 import java.util.Locale;
 
 /**
- * Fail-stop handling of disk errors: stops the process with a message that tells the operator what to do. There is no retry, because a disk's content is unknown after an I/O error even if later calls succeed. Thread-safe.
+ * Fail-stop handling of disk errors: stops the process with a message that tells the operator what
+ * to do. There is no retry, because a disk's content is unknown after an I/O error even if later
+ * calls succeed. Thread-safe.
  */
 public final class DiskFailureHandler {
     private static final long MEBIBYTE = 1024 * 1024;
@@ -20,35 +22,33 @@ public final class DiskFailureHandler {
     }
 
     /**
- * Marks the disk as failed and calls the fatal handler.
- * @param description the failed operation, which starts the message
- * @return an exception for the caller to throw, in case the process does not exit immediately
- */
+     * Marks the disk as failed and calls the fatal handler.
+     *
+     * @param description the failed operation, which starts the message
+     * @return an exception for the caller to throw, in case the process does not exit immediately
+     */
     public UncheckedIOException stop(String description, IOException cause) {
         hasFailed = true;
         fatalHandler.stop(description + ": " + advice(cause), cause);
         return new UncheckedIOException(description, cause);
     }
 
-    /**
- * Throws {@link IllegalStateException} if the disk has failed before.
- */
+    /** Throws {@link IllegalStateException} if the disk has failed before. */
     public void checkNotFailed() {
         if (hasFailed) {
             throw new IllegalStateException(disk.describe("") + " has failed before");
         }
     }
 
-    /**
- * Describes the cause and the remedy.
- */
+    /** Describes the cause and the remedy. */
     private String advice(IOException cause) {
         String directory = disk.describe("");
         String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         return isDiskFull(reason)
                 ? "%s. %s is left for %s: free some space, then restart this node"
                         .formatted(reason, describeFreeSpace(), directory)
-                : ("%s. The content of %s is now unknown: check the system log for disk errors, and restart this node once the disk is healthy")
+                : ("%s. The content of %s is now unknown: check the system log for disk errors, and"
+                                + " restart this node once the disk is healthy")
                         .formatted(reason, directory);
     }
 
@@ -60,9 +60,7 @@ public final class DiskFailureHandler {
         }
     }
 
-    /**
- * Matches on the message, because Java has no exception type for ENOSPC or EDQUOT.
- */
+    /** Matches on the message, because Java has no exception type for ENOSPC or EDQUOT. */
     private static boolean isDiskFull(String reason) {
         String lowerCase = reason.toLowerCase(Locale.ROOT);
         return lowerCase.contains("no space left") || lowerCase.contains("quota exceeded");

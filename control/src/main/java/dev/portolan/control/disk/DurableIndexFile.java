@@ -7,26 +7,27 @@ import java.time.Duration;
 import java.util.zip.CRC32;
 
 /**
- * A small file that stores the highest log index this node has acknowledged as durable. If the journal ends before that index at startup, the node has lost entries that may count towards a quorum.
- * 
- * <p>The file is written after every fsync of the journal, so it is exact after a process crash. It is synced every {@link #SYNC_INTERVAL}, so a power loss can only lose the updates of the last interval. Writes alternate between two slots, so one slot is always intact. Thread-safe.
+ * A small file that stores the highest log index this node has acknowledged as durable. If the
+ * journal ends before that index at startup, the node has lost entries that may count towards a
+ * quorum.
+ *
+ * <p>The file is written after every fsync of the journal, so it is exact after a process crash. It
+ * is synced every {@link #SYNC_INTERVAL}, so a power loss can only lose the updates of the last
+ * interval. Writes alternate between two slots, so one slot is always intact. Thread-safe.
  */
 public final class DurableIndexFile implements AutoCloseable {
     /**
- * The interval between background syncs, and thus the time by which this file may lag the journal.
- */
+     * The interval between background syncs, and thus the time by which this file may lag the
+     * journal.
+     */
     public static final Duration SYNC_INTERVAL = Duration.ofMillis(100);
 
     private static final int FORMAT = 1;
 
-    /**
- * A slot holds a checksum, the format version, a sequence number and the index.
- */
+    /** A slot holds a checksum, the format version, a sequence number and the index. */
     private static final int SLOT_BYTES = Long.BYTES + Integer.BYTES + 2 * Long.BYTES;
 
-    /**
- * Puts each slot in its own sector, because disks write a sector atomically.
- */
+    /** Puts each slot in its own sector, because disks write a sector atomically. */
     private static final int SLOT_SPACING_BYTES = 4_096;
 
     private final String name;
@@ -51,17 +52,28 @@ public final class DurableIndexFile implements AutoCloseable {
     }
 
     /**
- * Opens or creates the file and verifies that the journal reaches the stored index. The caller must run {@link #syncPeriodically} on a background thread.
- * @param lastIndex the last index found in the journal, or 0 if it is empty
- * @param endDescription a description of where and why the journal ends, for the error message
- * @throws IllegalStateException if the journal ends too early, or this file is corrupt, or is missing although the journal has entries
- */
+     * Opens or creates the file and verifies that the journal reaches the stored index. The caller
+     * must run {@link #syncPeriodically} on a background thread.
+     *
+     * @param lastIndex the last index found in the journal, or 0 if it is empty
+     * @param endDescription a description of where and why the journal ends, for the error message
+     * @throws IllegalStateException if the journal ends too early, or this file is corrupt, or is
+     *     missing although the journal has entries
+     */
     public static DurableIndexFile open(
-            Disk disk, String name, long lastIndex, String endDescription, FatalHandler fatalHandler) throws IOException {
+            Disk disk,
+            String name,
+            long lastIndex,
+            String endDescription,
+            FatalHandler fatalHandler)
+            throws IOException {
         boolean isNew = !disk.listFiles().contains(name);
         if (isNew && lastIndex > 0) {
             throw LogCorruption.exception(
-                    disk.describe(name) + " is missing although the journal has " + lastIndex + " entries");
+                    disk.describe(name)
+                            + " is missing although the journal has "
+                            + lastIndex
+                            + " entries");
         }
         if (isNew) {
             ByteBuffer initialContent = ByteBuffer.allocate(2 * SLOT_SPACING_BYTES);
@@ -74,7 +86,10 @@ public final class DurableIndexFile implements AutoCloseable {
             indexFile.read();
             if (lastIndex < indexFile.storedIndex) {
                 throw LogCorruption.exception(
-                        endDescription + ", but this node has confirmed entries up to " + indexFile.storedIndex + ": the tail of the log is lost");
+                        endDescription
+                                + ", but this node has confirmed entries up to "
+                                + indexFile.storedIndex
+                                + ": the tail of the log is lost");
             }
             return indexFile;
         } catch (IOException | RuntimeException e) {
@@ -84,8 +99,9 @@ public final class DurableIndexFile implements AutoCloseable {
     }
 
     /**
- * Opens a file whose index is only a hint and may safely be stale. A missing or corrupt file reads as 0.
- */
+     * Opens a file whose index is only a hint and may safely be stale. A missing or corrupt file
+     * reads as 0.
+     */
     public static DurableIndexFile openLenient(Disk disk, String name, FatalHandler fatalHandler)
             throws IOException {
         DiskFile file = disk.listFiles().contains(name) ? disk.open(name) : disk.create(name);
@@ -98,9 +114,7 @@ public final class DurableIndexFile implements AutoCloseable {
         return indexFile;
     }
 
-    /**
- * Raises the stored index. Call this after the journal has been synced up to {@code index}.
- */
+    /** Raises the stored index. Call this after the journal has been synced up to {@code index}. */
     public synchronized void advanceTo(long index) {
         if (index > storedIndex) {
             write(index);
@@ -108,8 +122,9 @@ public final class DurableIndexFile implements AutoCloseable {
     }
 
     /**
- * Lowers the stored index and syncs the file. Call this before truncating the entries after {@code index}.
- */
+     * Lowers the stored index and syncs the file. Call this before truncating the entries after
+     * {@code index}.
+     */
     public synchronized void rewindTo(long index) {
         if (index < storedIndex) {
             write(index);
@@ -123,9 +138,7 @@ public final class DurableIndexFile implements AutoCloseable {
         return storedIndex;
     }
 
-    /**
- * Syncs pending writes every {@link #SYNC_INTERVAL}. Blocks until the file is closed.
- */
+    /** Syncs pending writes every {@link #SYNC_INTERVAL}. Blocks until the file is closed. */
     public void syncPeriodically() {
         try {
             do {
@@ -159,9 +172,7 @@ public final class DurableIndexFile implements AutoCloseable {
         storedIndex = newest.index();
     }
 
-    /**
- * Reads a slot. A missing or torn slot has sequence number 0.
- */
+    /** Reads a slot. A missing or torn slot has sequence number 0. */
     private Slot readSlot(int slotNumber) throws IOException {
         long position = (long) slotNumber * SLOT_SPACING_BYTES;
         if (file.size() < position + SLOT_BYTES) {
@@ -200,8 +211,9 @@ public final class DurableIndexFile implements AutoCloseable {
     }
 
     /**
- * Syncs outside the monitor, so that {@link #advanceTo} does not wait for the disk. Returns false once closed.
- */
+     * Syncs outside the monitor, so that {@link #advanceTo} does not wait for the disk. Returns
+     * false once closed.
+     */
     private boolean syncIfDirty() {
         boolean wasDirty;
         synchronized (this) {

@@ -11,9 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * A {@link Disk} backed by a directory of the local file system.
- */
+/** A {@link Disk} backed by a directory of the local file system. */
 public final class LocalDisk implements Disk {
     private final Path path;
 
@@ -21,9 +19,7 @@ public final class LocalDisk implements Disk {
         this.path = path;
     }
 
-    /**
- * Opens the directory at {@code path}. A missing directory is created and synced.
- */
+    /** Opens the directory at {@code path}. A missing directory is created and synced. */
     public static LocalDisk at(Path path) throws IOException {
         Path absolute = path.toAbsolutePath();
         createDurably(absolute);
@@ -39,9 +35,7 @@ public final class LocalDisk implements Disk {
         }
     }
 
-    /**
- * Opens a file at any path for reading only.
- */
+    /** Opens a file at any path for reading only. */
     public static DiskFile openReadOnly(Path file) throws IOException {
         return new ChannelFile(FileChannel.open(file, StandardOpenOption.READ));
     }

@@ -48,8 +48,9 @@ public final class KeyRotationLoop implements AutoCloseable {
     private volatile boolean closed;
 
     /**
- * The key ID of each stored Secret, cached to avoid parsing all envelopes in every step. Confined to the loop's thread.
- */
+     * The key ID of each stored Secret, cached to avoid parsing all envelopes in every step.
+     * Confined to the loop's thread.
+     */
     private Map<Revision, String> keyByRevision = Map.of();
 
     /**

@@ -28,8 +28,10 @@ import java.util.zip.InflaterInputStream;
 
 /**
  * Converts between a Secret and its stored envelope, with the keys of one key file. Thread-safe.
- * 
- * <p>The envelope's field {@code encrypted.portolan.dev/v1} is {@code {key, ciphertext}}. The ciphertext covers the whole Secret and is bound to its namespace and name. The envelope also holds a plaintext copy of the metadata that placement policies select by.
+ *
+ * <p>The envelope's field {@code encrypted.portolan.dev/v1} is {@code {key, ciphertext}}. The
+ * ciphertext covers the whole Secret and is bound to its namespace and name. The envelope also
+ * holds a plaintext copy of the metadata that placement policies select by.
  */
 public final class SecretCipher {
     private static final String ENVELOPE = "encrypted.portolan.dev/v1";
@@ -135,7 +137,8 @@ public final class SecretCipher {
                         stored.key(),
                         stored.created(),
                         stored.revision(),
-                        stored.content().decodeCached(Document.class, _ -> decryptEnvelope(stored)));
+                        stored.content()
+                                .decodeCached(Document.class, _ -> decryptEnvelope(stored)));
     }
 
     private Document decryptEnvelope(StoredObject stored) {
@@ -176,8 +179,9 @@ public final class SecretCipher {
     }
 
     /**
- * Keeps only the fields that may be stored in plaintext. Drops annotations outside {@code portolan.dev/}, because kubectl, kapp and others copy the Secret's data into theirs.
- */
+     * Keeps only the fields that may be stored in plaintext. Drops annotations outside {@code
+     * portolan.dev/}, because kubectl, kapp and others copy the Secret's data into theirs.
+     */
     private static void keepPublicFields(ObjectNode secret) {
         secret.retain("apiVersion", "kind", "type", "metadata");
         if (secret.get("metadata") instanceof ObjectNode metadata) {
@@ -195,8 +199,9 @@ public final class SecretCipher {
     }
 
     /**
- * Compresses away the overhead of Base64, so that a Secret of 1 MiB still fits a log entry. Uses Huffman coding only, which does not reveal repeated strings through the length.
- */
+     * Compresses away the overhead of Base64, so that a Secret of 1 MiB still fits a log entry.
+     * Uses Huffman coding only, which does not reveal repeated strings through the length.
+     */
     private static byte[] compress(byte[] json) throws IOException {
         var bytes = new ByteArrayOutputStream();
         try (var deflater = new Deflater();

@@ -104,9 +104,7 @@ public final class SecretKeyset {
         throw new EncryptionException("there is no key " + keyId + " among " + ciphers.keySet());
     }
 
-    /**
- * Returns the ID of the key that the cluster switches to once every node holds it.
- */
+    /** Returns the ID of the key that the cluster switches to once every node holds it. */
     public String primary() {
         return id(handle.getPrimary());
     }

@@ -2,8 +2,8 @@ package dev.portolan.control.journal;
 
 import dev.portolan.control.disk.Disk;
 import dev.portolan.control.disk.DiskFile;
-import dev.portolan.control.peer.WireFormatException;
 import dev.portolan.control.peer.WireCodec;
+import dev.portolan.control.peer.WireFormatException;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,11 +12,11 @@ import java.util.zip.CRC32C;
 
 /**
  * A small, atomically replaced file that holds one checksummed value. Numbers are big-endian:
- * 
+ *
  * <pre>
  * magic:8  format:4  length:4  value  crc32c:4 (of all preceding bytes)
  * </pre>
- * 
+ *
  * @param magic eight ASCII characters that identify the file type
  * @param format the format version to write, and the highest that can be read
  */
@@ -29,9 +29,7 @@ record ChecksummedFile<T>(Disk disk, String name, String magic, int format, Wire
         return disk.listFiles().contains(name);
     }
 
-    /**
- * Replaces the value and blocks until it is durable.
- */
+    /** Replaces the value and blocks until it is durable. */
     void write(T value) throws IOException {
         byte[] content = codec.encode(value);
         ByteBuffer bytes =
@@ -44,10 +42,11 @@ record ChecksummedFile<T>(Disk disk, String name, String magic, int format, Wire
     }
 
     /**
- * Reads and validates the value.
- * @throws CorruptFileException if the file is corrupt
- * @throws IllegalStateException if the format is newer than this release supports
- */
+     * Reads and validates the value.
+     *
+     * @throws CorruptFileException if the file is corrupt
+     * @throws IllegalStateException if the format is newer than this release supports
+     */
     T read() throws IOException {
         ByteBuffer bytes = readAllBytes();
         int end = bytes.limit() - Integer.BYTES;
@@ -84,9 +83,7 @@ record ChecksummedFile<T>(Disk disk, String name, String magic, int format, Wire
         }
     }
 
-    /**
- * Returns the CRC of the bytes before the buffer's position.
- */
+    /** Returns the CRC of the bytes before the buffer's position. */
     private static int checksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate().flip());

@@ -1,7 +1,8 @@
 package dev.portolan.control.journal;
 
 /**
- * Thrown when a {@link ChecksummedFile} fails validation. The message names the file and the failed check.
+ * Thrown when a {@link ChecksummedFile} fails validation. The message names the file and the failed
+ * check.
  */
 final class CorruptFileException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -13,7 +13,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * The cluster and node that own a data directory, stored in the file {@code identity}.
- * @param disk the disk ID, a random number chosen when the directory is created. A new ID tells the cluster that the node has lost its log and its vote
+ *
+ * @param disk the disk ID, a random number chosen when the directory is created. A new ID tells the
+ *     cluster that the node has lost its log and its vote
  */
 record DiskIdentity(String cluster, NodeName node, long disk) {
     private static final int FORMAT = 1;
@@ -21,9 +23,11 @@ record DiskIdentity(String cluster, NodeName node, long disk) {
             new WireCodec<>("identity", DiskIdentity::write, DiskIdentity::read);
 
     /**
- * Reads the identity, or creates one if the directory is new.
- * @throws IllegalStateException if the directory belongs to another node or cluster, or the file is missing or corrupt
- */
+     * Reads the identity, or creates one if the directory is new.
+     *
+     * @throws IllegalStateException if the directory belongs to another node or cluster, or the
+     *     file is missing or corrupt
+     */
     static DiskIdentity readOrCreate(
             Disk disk, boolean isNew, String cluster, NodeName node, RandomGenerator random)
             throws IOException {
@@ -38,14 +42,13 @@ record DiskIdentity(String cluster, NodeName node, long disk) {
         if (!stored.cluster.equals(cluster) || !stored.node.equals(node)) {
             throw new IllegalStateException(
                     "%s belongs to %s, this is %s: give this node another --data-dir"
-                            .formatted(disk.describe(""), stored, new DiskIdentity(cluster, node, 0)));
+                            .formatted(
+                                    disk.describe(""), stored, new DiskIdentity(cluster, node, 0)));
         }
         return stored;
     }
 
-    /**
- * Reads the identity without checking that it matches this node.
- */
+    /** Reads the identity without checking that it matches this node. */
     static DiskIdentity read(Disk disk) throws IOException {
         try {
             return file(disk).read();

@@ -1,14 +1,12 @@
 package dev.portolan.control.journal;
 
-/**
- * The version check that keeps a node from using files written by a newer release.
- */
+/** The version check that keeps a node from using files written by a newer release. */
 final class FormatVersions {
     private FormatVersions() {}
 
     /**
- * Throws {@link IllegalStateException} if this release cannot read the given format version.
- */
+     * Throws {@link IllegalStateException} if this release cannot read the given format version.
+     */
     static void checkSupported(String fileName, int version, int maxVersion) {
         if (version < 1 || version > maxVersion) {
             throw new IllegalStateException(

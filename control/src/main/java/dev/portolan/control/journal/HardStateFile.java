@@ -13,7 +13,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The file {@code ballot}, which stores Raft's {@code currentTerm} and {@code votedFor}. Not thread-safe.
+ * The file {@code ballot}, which stores Raft's {@code currentTerm} and {@code votedFor}. Not
+ * thread-safe.
  */
 final class HardStateFile implements HardStateStore {
     private static final int FORMAT = 1;
@@ -34,27 +35,34 @@ final class HardStateFile implements HardStateStore {
         private static HardState read(WireReader in) {
             return new HardState(
                     in.readNonNegativeLong(),
-                    Optional.of(in.readString()).filter(name -> !name.isEmpty()).map(NodeName::new));
+                    Optional.of(in.readString())
+                            .filter(name -> !name.isEmpty())
+                            .map(NodeName::new));
         }
     }
 
-    private HardStateFile(ChecksummedFile<HardState> file, DiskFailureHandler failureHandler, HardState current) {
+    private HardStateFile(
+            ChecksummedFile<HardState> file, DiskFailureHandler failureHandler, HardState current) {
         this.file = file;
         this.failureHandler = failureHandler;
         this.current = current;
     }
 
     /**
- * Reads the file, or creates it for a new node.
- * @param isNew true if this node has never run
- * @throws IllegalStateException if the file is corrupt, or is missing although the node has run before
- */
-    static HardStateFile open(Disk disk, boolean isNew, DiskFailureHandler failureHandler) throws IOException {
+     * Reads the file, or creates it for a new node.
+     *
+     * @param isNew true if this node has never run
+     * @throws IllegalStateException if the file is corrupt, or is missing although the node has run
+     *     before
+     */
+    static HardStateFile open(Disk disk, boolean isNew, DiskFailureHandler failureHandler)
+            throws IOException {
         ChecksummedFile<HardState> file =
                 new ChecksummedFile<>(disk, "ballot", "PTLNVOTE", FORMAT, HardState.CODEC);
         if (!file.exists()) {
             if (!isNew) {
-                throw LogCorruption.exception(file + " is missing, so this node's term and vote are lost");
+                throw LogCorruption.exception(
+                        file + " is missing, so this node's term and vote are lost");
             }
             file.write(new HardState(0, Optional.empty()));
         }

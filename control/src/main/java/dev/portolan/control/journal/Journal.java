@@ -1,14 +1,14 @@
 package dev.portolan.control.journal;
 
-import dev.portolan.control.disk.DurableIndexFile;
+import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.disk.Disk;
 import dev.portolan.control.disk.DiskFailureHandler;
+import dev.portolan.control.disk.DurableIndexFile;
 import dev.portolan.control.disk.FatalHandler;
 import dev.portolan.control.disk.LogCorruption;
-import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.raft.LogEntry;
-import dev.portolan.control.raft.LogStorage;
 import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.LogStorage;
 import dev.portolan.control.raft.RaftSnapshot;
 
 import org.jspecify.annotations.Nullable;
@@ -24,8 +24,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A node's write-ahead log: Raft entries in segment files, plus snapshots. An entry is durable only after {@link #sync}; until then a power loss may discard it and all later entries. A disk error stops the process.
- * 
+ * A node's write-ahead log: Raft entries in segment files, plus snapshots. An entry is durable only
+ * after {@link #sync}; until then a power loss may discard it and all later entries. A disk error
+ * stops the process.
+ *
  * <p>Confined to one thread, except for {@link #saveSnapshot} and {@link #syncCount}.
  */
 public final class Journal implements LogStorage, AutoCloseable {
@@ -63,33 +65,45 @@ public final class Journal implements LogStorage, AutoCloseable {
     }
 
     /**
- * Opens or creates the journal. Validates the existing files before modifying them, and truncates a torn tail if it was never acknowledged.
- * @param diskId the node's disk ID
- * @param background runs slow file operations, in submission order
- * @throws IllegalStateException if acknowledged data is corrupt or missing
- */
-    static Journal open(Disk disk, long diskId, JournalSizes sizes, Executor background, FatalHandler fatalHandler)
+     * Opens or creates the journal. Validates the existing files before modifying them, and
+     * truncates a torn tail if it was never acknowledged.
+     *
+     * @param diskId the node's disk ID
+     * @param background runs slow file operations, in submission order
+     * @throws IllegalStateException if acknowledged data is corrupt or missing
+     */
+    static Journal open(
+            Disk disk,
+            long diskId,
+            JournalSizes sizes,
+            Executor background,
+            FatalHandler fatalHandler)
             throws IOException {
         CloseableStack resources = new CloseableStack();
         try {
             SegmentScan scan = resources.add(SegmentScan.of(disk, diskId));
             RaftSnapshotStore snapshots = new RaftSnapshotStore(disk);
             Optional<RaftSnapshot> newest = snapshots.newest();
-            DurableIndexFile indexFile = resources.add(openDurableIndex(disk, scan, newest.isPresent(), fatalHandler));
-            LogPosition snapshotPosition = newest.map(RaftSnapshot::lastIncluded).orElse(LogPosition.START);
+            DurableIndexFile indexFile =
+                    resources.add(openDurableIndex(disk, scan, newest.isPresent(), fatalHandler));
+            LogPosition snapshotPosition =
+                    newest.map(RaftSnapshot::lastIncluded).orElse(LogPosition.START);
             long durableIndex = indexFile.index();
             boolean continuesSnapshot = scan.continuesFrom(snapshotPosition, durableIndex);
             if (scan.isTorn()) {
                 LOG.warn("journal=cut confirmed={} cause=\"{}\"", durableIndex, scan.describeEnd());
             }
             JournalSegments segments =
-                    JournalSegments.recover(disk, diskId, sizes.segmentBytes(), background, scan, durableIndex);
+                    JournalSegments.recover(
+                            disk, diskId, sizes.segmentBytes(), background, scan, durableIndex);
             Journal journal =
                     new Journal(
                             sizes,
                             new DiskFailureHandler(disk, fatalHandler),
                             indexFile,
-                            resources.add(DurableIndexFile.openLenient(disk, COMMIT_INDEX_FILE, fatalHandler)),
+                            resources.add(
+                                    DurableIndexFile.openLenient(
+                                            disk, COMMIT_INDEX_FILE, fatalHandler)),
                             snapshots,
                             segments,
                             scan.terms());
@@ -106,11 +120,14 @@ public final class Journal implements LogStorage, AutoCloseable {
     }
 
     private static DurableIndexFile openDurableIndex(
-            Disk disk, SegmentScan scan, boolean hasSnapshot, FatalHandler fatalHandler) throws IOException {
+            Disk disk, SegmentScan scan, boolean hasSnapshot, FatalHandler fatalHandler)
+            throws IOException {
         if (hasSnapshot && !disk.listFiles().contains(DURABLE_INDEX_FILE)) {
-            throw LogCorruption.exception(disk.describe(DURABLE_INDEX_FILE) + " is missing although a snapshot exists");
+            throw LogCorruption.exception(
+                    disk.describe(DURABLE_INDEX_FILE) + " is missing although a snapshot exists");
         }
-        return DurableIndexFile.open(disk, DURABLE_INDEX_FILE, scan.last().index(), scan.describeEnd(), fatalHandler);
+        return DurableIndexFile.open(
+                disk, DURABLE_INDEX_FILE, scan.last().index(), scan.describeEnd(), fatalHandler);
     }
 
     @Override
@@ -123,9 +140,7 @@ public final class Journal implements LogStorage, AutoCloseable {
         return commitIndex.index();
     }
 
-    /**
- * Stores the commit index as a hint for the next start.
- */
+    /** Stores the commit index as a hint for the next start. */
     public void saveCommitIndex(long index) {
         commitIndex.advanceTo(index);
     }
@@ -170,9 +185,10 @@ public final class Journal implements LogStorage, AutoCloseable {
     }
 
     /**
- * Blocks until all appended entries are durable.
- * @return false if there was nothing to sync
- */
+     * Blocks until all appended entries are durable.
+     *
+     * @return false if there was nothing to sync
+     */
     public boolean sync() {
         failureHandler.checkNotFailed();
         try {
@@ -187,9 +203,7 @@ public final class Journal implements LogStorage, AutoCloseable {
         return true;
     }
 
-    /**
- * Returns the number of syncs since the journal was opened. Thread-safe.
- */
+    /** Returns the number of syncs since the journal was opened. Thread-safe. */
     public long syncCount() {
         return syncCount.get();
     }
@@ -215,9 +229,11 @@ public final class Journal implements LogStorage, AutoCloseable {
     }
 
     /**
- * Writes a snapshot and blocks until it is durable. Follow it with {@link #compact}. Thread-safe.
- * @throws UncheckedIOException if the thread is interrupted, which leaves the journal unchanged
- */
+     * Writes a snapshot and blocks until it is durable. Follow it with {@link #compact}.
+     * Thread-safe.
+     *
+     * @throws UncheckedIOException if the thread is interrupted, which leaves the journal unchanged
+     */
     public void saveSnapshot(RaftSnapshot newSnapshot) {
         try {
             snapshots.save(newSnapshot);
@@ -229,8 +245,10 @@ public final class Journal implements LogStorage, AutoCloseable {
     }
 
     /**
- * Makes a snapshot written by {@link #saveSnapshot} the current one, and discards the entries that the previous snapshot covers. The previous snapshot thus remains a fallback if the new one is corrupt.
- */
+     * Makes a snapshot written by {@link #saveSnapshot} the current one, and discards the entries
+     * that the previous snapshot covers. The previous snapshot thus remains a fallback if the new
+     * one is corrupt.
+     */
     public void compact(RaftSnapshot saved) {
         RaftSnapshot previous = snapshot;
         if (previous != null && saved.lastIncluded().index() <= previous.lastIncluded().index()) {
@@ -238,7 +256,8 @@ public final class Journal implements LogStorage, AutoCloseable {
         }
         snapshot = saved;
         if (previous != null) {
-            segments.compact(previous.lastIncluded().index(), sizes.retainedBytes(), failureHandler);
+            segments.compact(
+                    previous.lastIncluded().index(), sizes.retainedBytes(), failureHandler);
             terms.discardBefore(base().index());
         }
     }
@@ -256,8 +275,9 @@ public final class Journal implements LogStorage, AutoCloseable {
     }
 
     /**
- * Discards all entries and continues after {@code base}. A crash midway leaves some old entries, which is safe because the durable index is lowered first.
- */
+     * Discards all entries and continues after {@code base}. A crash midway leaves some old
+     * entries, which is safe because the durable index is lowered first.
+     */
     private void resetTo(LogPosition base) throws IOException {
         durableIndex.rewindTo(0);
         segments.resetTo(base);
@@ -267,15 +287,13 @@ public final class Journal implements LogStorage, AutoCloseable {
     }
 
     /**
- * Returns the file with the last acknowledged index, which the owner must sync periodically.
- */
+     * Returns the file with the last acknowledged index, which the owner must sync periodically.
+     */
     DurableIndexFile durableIndex() {
         return durableIndex;
     }
 
-    /**
- * Closes the journal without syncing it, so unsynced entries may be lost.
- */
+    /** Closes the journal without syncing it, so unsynced entries may be lost. */
     @Override
     public void close() throws IOException {
         try (durableIndex;

@@ -8,11 +8,11 @@ import java.util.zip.CRC32C;
 
 /**
  * The on-disk encoding of log entries. Numbers are big-endian, and zeros follow the last record.
- * 
+ *
  * <pre>
  * crc32c:4  payloadLength:4  index:8  term:8  kind:1  payload
  * </pre>
- * 
+ *
  * The CRCs form a chain: each is computed with the previous record's CRC in the CRC field. A stale
  * record that remains after an overwritten one therefore fails its check. Not thread-safe.
  */
@@ -25,9 +25,7 @@ final class JournalRecordCodec {
         return HEADER_BYTES + entry.payload().length;
     }
 
-    /**
- * Encodes an entry into {@code out} and returns the CRC of its record.
- */
+    /** Encodes an entry into {@code out} and returns the CRC of its record. */
     int write(ByteBuffer out, LogEntry entry, int previousCrc) {
         int start = out.position();
         byte[] payload = entry.payload();
@@ -41,8 +39,9 @@ final class JournalRecordCodec {
     }
 
     /**
- * Computes the CRC of a record whose CRC field holds the previous CRC, stores it in that field and returns it.
- */
+     * Computes the CRC of a record whose CRC field holds the previous CRC, stores it in that field
+     * and returns it.
+     */
     int writeCrc(ByteBuffer bytes, int start, int end) {
         int limit = bytes.limit();
         crc.reset();

@@ -8,9 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/**
- * A cursor over the records of a segment that verifies each CRC. Not thread-safe.
- */
+/** A cursor over the records of a segment that verifies each CRC. Not thread-safe. */
 final class JournalRecordReader {
     private static final int BUFFER_BYTES = 256 * 1024;
 
@@ -19,9 +17,7 @@ final class JournalRecordReader {
     private final long endOffset;
     private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).flip();
 
-    /**
- * The file offset that corresponds to the buffer's position.
- */
+    /** The file offset that corresponds to the buffer's position. */
     private long offset;
 
     private int lastCrc;
@@ -33,13 +29,15 @@ final class JournalRecordReader {
     private String corruption = "";
 
     /**
- * Creates a cursor.
- * @param offset the offset of the first record
- * @param endOffset the offset at which reading stops
- * @param lastCrc the CRC that precedes the first record
- * @param previous the entry before the first record; its term is only a lower bound
- */
-    JournalRecordReader(DiskFile file, long offset, long endOffset, int lastCrc, LogPosition previous) {
+     * Creates a cursor.
+     *
+     * @param offset the offset of the first record
+     * @param endOffset the offset at which reading stops
+     * @param lastCrc the CRC that precedes the first record
+     * @param previous the entry before the first record; its term is only a lower bound
+     */
+    JournalRecordReader(
+            DiskFile file, long offset, long endOffset, int lastCrc, LogPosition previous) {
         this.file = file;
         this.offset = offset;
         this.endOffset = endOffset;
@@ -49,9 +47,10 @@ final class JournalRecordReader {
     }
 
     /**
- * Advances to the next record.
- * @return false at the end or at a corrupt record; {@link #corruption} distinguishes the two
- */
+     * Advances to the next record.
+     *
+     * @return false at the end or at a corrupt record; {@link #corruption} distinguishes the two
+     */
     boolean next() throws IOException {
         if (endOffset - offset < JournalRecordCodec.HEADER_BYTES) {
             return false;
@@ -98,23 +97,17 @@ final class JournalRecordReader {
         return false;
     }
 
-    /**
- * Describes the corruption that stopped the reader, or returns an empty string.
- */
+    /** Describes the corruption that stopped the reader, or returns an empty string. */
     String corruption() {
         return corruption;
     }
 
-    /**
- * Returns the offset of the next record.
- */
+    /** Returns the offset of the next record. */
     long offset() {
         return offset;
     }
 
-    /**
- * Returns the CRC of the current record.
- */
+    /** Returns the CRC of the current record. */
     int lastCrc() {
         return lastCrc;
     }
@@ -127,9 +120,7 @@ final class JournalRecordReader {
         return term;
     }
 
-    /**
- * Returns the current record's {@link LogEntry#sizeBytes}.
- */
+    /** Returns the current record's {@link LogEntry#sizeBytes}. */
     int entrySizeBytes() {
         return payloadLength + LogEntry.OVERHEAD_BYTES;
     }
@@ -140,9 +131,7 @@ final class JournalRecordReader {
         return new LogEntry(new LogPosition(index, term), kind, content);
     }
 
-    /**
- * Reads from the file if the buffer has fewer than {@code bytes} remaining.
- */
+    /** Reads from the file if the buffer has fewer than {@code bytes} remaining. */
     private void ensureBuffered(int bytes) throws IOException {
         if (buffer.remaining() >= bytes) {
             return;

@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One segment of the journal: a {@link JournalSegmentHeader}, consecutive records, then zeros. Not thread-safe.
+ * One segment of the journal: a {@link JournalSegmentHeader}, consecutive records, then zeros. Not
+ * thread-safe.
  */
 final class JournalSegmentFile implements AutoCloseable {
     private static final int CHUNK_BYTES = 256 * 1024;
@@ -25,12 +26,14 @@ final class JournalSegmentFile implements AutoCloseable {
     private boolean wasSynced;
 
     /**
- * Wraps an open segment file.
- * @param sizeBytes the preallocated file size
- * @param base the entry before the segment's first entry
- * @param headerCrc the CRC that seeds the first record's CRC
- */
-    JournalSegmentFile(String name, DiskFile file, long sizeBytes, LogPosition base, int headerCrc) {
+     * Wraps an open segment file.
+     *
+     * @param sizeBytes the preallocated file size
+     * @param base the entry before the segment's first entry
+     * @param headerCrc the CRC that seeds the first record's CRC
+     */
+    JournalSegmentFile(
+            String name, DiskFile file, long sizeBytes, LogPosition base, int headerCrc) {
         this.name = name;
         this.file = file;
         this.sizeBytes = sizeBytes;
@@ -39,13 +42,15 @@ final class JournalSegmentFile implements AutoCloseable {
     }
 
     /**
- * Scans and indexes the segment's records.
- * @param terms receives the term of each entry
- * @return the reader, positioned after the last valid record
- */
+     * Scans and indexes the segment's records.
+     *
+     * @param terms receives the term of each entry
+     * @return the reader, positioned after the last valid record
+     */
     JournalRecordReader load(TermIndex terms) throws IOException {
         endOffset = JournalSegmentHeader.BYTES;
-        JournalRecordReader reader = new JournalRecordReader(file, endOffset, sizeBytes, headerCrc, base);
+        JournalRecordReader reader =
+                new JournalRecordReader(file, endOffset, sizeBytes, headerCrc, base);
         for (int previousCrc = headerCrc; reader.next(); previousCrc = reader.lastCrc()) {
             sparseIndex.offer(reader.index(), endOffset, previousCrc);
             terms.add(reader.index(), reader.term());
@@ -62,9 +67,7 @@ final class JournalSegmentFile implements AutoCloseable {
         return base;
     }
 
-    /**
- * Returns the offset of the next write.
- */
+    /** Returns the offset of the next write. */
     long endOffset() {
         return endOffset;
     }
@@ -73,9 +76,7 @@ final class JournalSegmentFile implements AutoCloseable {
         return bytes <= sizeBytes - endOffset;
     }
 
-    /**
- * Indexes a record that will start {@code bufferedBytes} after the current end.
- */
+    /** Indexes a record that will start {@code bufferedBytes} after the current end. */
     void indexRecord(long index, int bufferedBytes, int previousCrc) {
         sparseIndex.offer(index, endOffset + bufferedBytes, previousCrc);
     }
@@ -92,15 +93,17 @@ final class JournalSegmentFile implements AutoCloseable {
     }
 
     /**
- * Returns true if the segment has been synced at least once. Only then may it become the journal's first segment.
- */
+     * Returns true if the segment has been synced at least once. Only then may it become the
+     * journal's first segment.
+     */
     boolean wasSynced() {
         return wasSynced;
     }
 
     /**
- * Reads like {@link dev.portolan.control.raft.LogStorage#read}, but stops at the end of this segment.
- */
+     * Reads like {@link dev.portolan.control.raft.LogStorage#read}, but stops at the end of this
+     * segment.
+     */
     List<LogEntry> read(long from, int maxBytes) throws IOException {
         JournalRecordReader reader = seek(from);
         List<LogEntry> entries = new ArrayList<>();
@@ -119,10 +122,11 @@ final class JournalSegmentFile implements AutoCloseable {
     }
 
     /**
- * Removes all entries after {@code index}.
- * @param index at least the index of {@link #base}
- * @return the CRC that seeds the next record's CRC
- */
+     * Removes all entries after {@code index}.
+     *
+     * @param index at least the index of {@link #base}
+     * @return the CRC that seeds the next record's CRC
+     */
     int truncateAfter(long index) throws IOException {
         JournalRecordReader reader = seek(index + 1);
         // Zero the removed records so that they cannot reappear after a restart.
@@ -133,8 +137,9 @@ final class JournalSegmentFile implements AutoCloseable {
     }
 
     /**
- * Rewrites the records after {@code index} and zeroes the rest of the file. After a failed fsync, the page cache may show data that never reached the disk.
- */
+     * Rewrites the records after {@code index} and zeroes the rest of the file. After a failed
+     * fsync, the page cache may show data that never reached the disk.
+     */
     void rewriteAfter(long index) throws IOException {
         long from = index <= base.index() ? 0 : seek(index + 1).offset();
         ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
@@ -152,13 +157,15 @@ final class JournalSegmentFile implements AutoCloseable {
     }
 
     /**
- * Returns a reader positioned just before the entry at {@code index}, which may be one past the last.
- */
+     * Returns a reader positioned just before the entry at {@code index}, which may be one past the
+     * last.
+     */
     private JournalRecordReader seek(long index) throws IOException {
         int slot = sparseIndex.floorSlot(index);
         JournalRecordReader reader =
                 slot < 0
-                        ? new JournalRecordReader(file, JournalSegmentHeader.BYTES, endOffset, headerCrc, base)
+                        ? new JournalRecordReader(
+                                file, JournalSegmentHeader.BYTES, endOffset, headerCrc, base)
                         : new JournalRecordReader(
                                 file,
                                 sparseIndex.offset(slot),

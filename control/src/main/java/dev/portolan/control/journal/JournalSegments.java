@@ -12,14 +12,13 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * The sequence of segment files that make up a journal, linked by one CRC chain. Unusable after an exception. Not thread-safe.
+ * The sequence of segment files that make up a journal, linked by one CRC chain. Unusable after an
+ * exception. Not thread-safe.
  */
 final class JournalSegments implements AutoCloseable {
     private static final int BUFFER_BYTES = 1024 * 1024;
 
-    /**
- * The first segment is small, because a new node must wait for its preallocation.
- */
+    /** The first segment is small, because a new node must wait for its preallocation. */
     private static final int FIRST_SEGMENT_BYTES = 1024 * 1024;
 
     private final Disk disk;
@@ -28,9 +27,7 @@ final class JournalSegments implements AutoCloseable {
     private final Executor background;
     private final JournalRecordCodec codec = new JournalRecordCodec();
 
-    /**
- * Oldest first. Appends go to the last segment.
- */
+    /** Oldest first. Appends go to the last segment. */
     private final List<JournalSegmentFile> segments = new ArrayList<>();
 
     private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
@@ -39,14 +36,13 @@ final class JournalSegments implements AutoCloseable {
     private LogPosition last;
     private int lastCrc;
 
-    /**
- * The list position of the first segment that may have unsynced writes.
- */
+    /** The list position of the first segment that may have unsynced writes. */
     private int firstUnsynced;
 
     private boolean isSynced;
 
-    private JournalSegments(Disk disk, long diskId, int segmentBytes, Executor background, SegmentScan scan) {
+    private JournalSegments(
+            Disk disk, long diskId, int segmentBytes, Executor background, SegmentScan scan) {
         this.disk = disk;
         this.diskId = diskId;
         this.segmentBytes = segmentBytes;
@@ -59,20 +55,27 @@ final class JournalSegments implements AutoCloseable {
     }
 
     /**
- * Prepares a scanned journal for appending, and erases everything after its last valid record.
- * @param diskId the node's disk ID
- * @param segmentBytes the size of a new segment
- * @param background creates and deletes files, in submission order
- * @param durableIndex the last index known to be durable
- */
+     * Prepares a scanned journal for appending, and erases everything after its last valid record.
+     *
+     * @param diskId the node's disk ID
+     * @param segmentBytes the size of a new segment
+     * @param background creates and deletes files, in submission order
+     * @param durableIndex the last index known to be durable
+     */
     static JournalSegments recover(
-            Disk disk, long diskId, int segmentBytes, Executor background, SegmentScan scan, long durableIndex)
+            Disk disk,
+            long diskId,
+            int segmentBytes,
+            Executor background,
+            SegmentScan scan,
+            long durableIndex)
             throws IOException {
         for (String name : scan.trailingFiles().reversed()) {
             disk.delete(name);
         }
         disk.syncDirectory();
-        JournalSegments recovered = new JournalSegments(disk, diskId, segmentBytes, background, scan);
+        JournalSegments recovered =
+                new JournalSegments(disk, diskId, segmentBytes, background, scan);
         for (int segment = recovered.segments.size() - 1; segment >= 0; segment--) {
             recovered.segments.get(segment).rewriteAfter(durableIndex);
             if (recovered.segments.get(segment).base().index() < durableIndex) {
@@ -90,9 +93,7 @@ final class JournalSegments implements AutoCloseable {
         return last;
     }
 
-    /**
- * Appends entries, with a single write if they fit in the buffer and the current segment.
- */
+    /** Appends entries, with a single write if they fit in the buffer and the current segment. */
     void append(List<LogEntry> entries) throws IOException {
         for (LogEntry entry : entries) {
             if (entry.index() != last.index() + 1) {
@@ -116,12 +117,12 @@ final class JournalSegments implements AutoCloseable {
         flushBuffer();
     }
 
-    /**
- * Starts a new segment.
- */
+    /** Starts a new segment. */
     private void rollOver() throws IOException {
         lastCrc = new JournalSegmentHeader(diskId, last, lastCrc).write(buffer, codec);
-        segments.add(new JournalSegmentFile(spare.name(), spare.take(), spare.sizeBytes(), last, lastCrc));
+        segments.add(
+                new JournalSegmentFile(
+                        spare.name(), spare.take(), spare.sizeBytes(), last, lastCrc));
         spare = preallocate();
     }
 
@@ -143,9 +144,10 @@ final class JournalSegments implements AutoCloseable {
     }
 
     /**
- * Syncs all modified segments.
- * @return false if there was nothing to sync
- */
+     * Syncs all modified segments.
+     *
+     * @return false if there was nothing to sync
+     */
     boolean sync() throws IOException {
         if (isSynced) {
             return false;
@@ -158,9 +160,7 @@ final class JournalSegments implements AutoCloseable {
         return true;
     }
 
-    /**
- * See {@link dev.portolan.control.raft.LogStorage#read}.
- */
+    /** See {@link dev.portolan.control.raft.LogStorage#read}. */
     List<LogEntry> read(long from, int maxBytes) throws IOException {
         int segment = segments.size() - 1;
         while (segments.get(segment).base().index() >= from) {
@@ -169,9 +169,7 @@ final class JournalSegments implements AutoCloseable {
         return segments.get(segment).read(from, maxBytes);
     }
 
-    /**
- * Removes all entries after {@code end}.
- */
+    /** Removes all entries after {@code end}. */
     void truncateAfter(LogPosition end) throws IOException {
         int previousCount = segments.size();
         while (segments.getLast().base().index() > end.index()) {
@@ -186,9 +184,7 @@ final class JournalSegments implements AutoCloseable {
         last = end;
     }
 
-    /**
- * Deletes all segments and durably starts an empty one that follows {@code base}.
- */
+    /** Deletes all segments and durably starts an empty one that follows {@code base}. */
     void resetTo(LogPosition base) throws IOException {
         while (!segments.isEmpty()) {
             removeLast();
@@ -202,9 +198,7 @@ final class JournalSegments implements AutoCloseable {
         sync();
     }
 
-    /**
- * Deletes the newest segment. Deleting from the end means that a crash leaves no gap.
- */
+    /** Deletes the newest segment. Deleting from the end means that a crash leaves no gap. */
     private void removeLast() throws IOException {
         JournalSegmentFile segment = segments.removeLast();
         segment.close();
@@ -212,10 +206,11 @@ final class JournalSegments implements AutoCloseable {
     }
 
     /**
- * Deletes whole segments in the background, oldest first.
- * @param snapshotIndex the last index that may be discarded
- * @param retainedBytes the minimum amount of log to keep
- */
+     * Deletes whole segments in the background, oldest first.
+     *
+     * @param snapshotIndex the last index that may be discarded
+     * @param retainedBytes the minimum amount of log to keep
+     */
     void compact(long snapshotIndex, long retainedBytes, DiskFailureHandler failureHandler) {
         long remainingBytes = segments.stream().mapToLong(JournalSegmentFile::endOffset).sum();
         while (segments.size() > 1
@@ -232,8 +227,9 @@ final class JournalSegments implements AutoCloseable {
     }
 
     /**
- * Deletes a segment and syncs the directory before the next deletion, so that a crash leaves no gap.
- */
+     * Deletes a segment and syncs the directory before the next deletion, so that a crash leaves no
+     * gap.
+     */
     private void remove(JournalSegmentFile segment, DiskFailureHandler failureHandler) {
         try {
             segment.close();

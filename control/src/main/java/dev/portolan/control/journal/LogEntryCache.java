@@ -7,26 +7,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * An in-memory cache of the most recent log entries, bounded in bytes. Not thread-safe.
- */
+/** An in-memory cache of the most recent log entries, bounded in bytes. Not thread-safe. */
 final class LogEntryCache {
     private static final int INITIAL_CAPACITY = 1_024;
 
     private final long capacityBytes;
 
-    /**
- * A ring buffer addressed by log index modulo its length, which is a power of two.
- */
+    /** A ring buffer addressed by log index modulo its length, which is a power of two. */
     private @Nullable LogEntry[] ring = new @Nullable LogEntry[INITIAL_CAPACITY];
 
     private long firstIndex;
     private long nextIndex;
     private long sizeBytes;
 
-    /**
- * Creates an empty cache whose first entry will have {@code nextIndex}.
- */
+    /** Creates an empty cache whose first entry will have {@code nextIndex}. */
     LogEntryCache(long capacityBytes, long nextIndex) {
         this.capacityBytes = capacityBytes;
         this.firstIndex = nextIndex;
@@ -52,8 +46,9 @@ final class LogEntryCache {
     }
 
     /**
- * Returns entries starting at {@code from}, which must be cached: up to {@code maxBytes}, but at least one.
- */
+     * Returns entries starting at {@code from}, which must be cached: up to {@code maxBytes}, but
+     * at least one.
+     */
     List<LogEntry> read(long from, int maxBytes) {
         long end = from + 1;
         long size = get(from).sizeBytes();
@@ -80,9 +75,7 @@ final class LogEntryCache {
         }
     }
 
-    /**
- * Empties the cache. The next entry must have {@code index + 1}.
- */
+    /** Empties the cache. The next entry must have {@code index + 1}. */
     void resetTo(long index) {
         Arrays.fill(ring, null);
         firstIndex = index + 1;
@@ -94,7 +87,12 @@ final class LogEntryCache {
         LogEntry entry = ring[slot(index)];
         if (entry == null) {
             throw new IllegalArgumentException(
-                    "entry " + index + " is outside the cached range " + firstIndex + " to " + (nextIndex - 1));
+                    "entry "
+                            + index
+                            + " is outside the cached range "
+                            + firstIndex
+                            + " to "
+                            + (nextIndex - 1));
         }
         return entry;
     }

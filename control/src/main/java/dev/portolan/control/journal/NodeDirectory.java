@@ -1,11 +1,11 @@
 package dev.portolan.control.journal;
 
+import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.disk.DirectoryLock;
 import dev.portolan.control.disk.DiskFailureHandler;
 import dev.portolan.control.disk.FatalHandler;
 import dev.portolan.control.disk.LocalDisk;
 import dev.portolan.control.disk.LogCorruption;
-import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.raft.HardStateStore;
 import dev.portolan.model.control.NodeName;
 
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * A control node's data directory, locked for exclusive use.
- * 
+ *
  * <pre>
  * identity   cluster name, node name and disk ID
  * ballot     current term and vote
@@ -31,9 +31,7 @@ import java.util.stream.Stream;
 public final class NodeDirectory implements AutoCloseable {
     static final String JOURNAL_DIRECTORY = "journal";
 
-    /**
- * The subdirectory that the Atomix engine uses.
- */
+    /** The subdirectory that the Atomix engine uses. */
     private static final String ATOMIX_DIRECTORY = "raft";
 
     private final CloseableStack resources;
@@ -41,7 +39,11 @@ public final class NodeDirectory implements AutoCloseable {
     private final HardStateStore hardState;
     private final Journal journal;
 
-    private NodeDirectory(CloseableStack resources, DiskIdentity identity, HardStateStore hardState, Journal journal) {
+    private NodeDirectory(
+            CloseableStack resources,
+            DiskIdentity identity,
+            HardStateStore hardState,
+            Journal journal) {
         this.resources = resources;
         this.identity = identity;
         this.hardState = hardState;
@@ -49,12 +51,17 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
- * Opens the directory, creating it if necessary.
- * @param random generates the disk ID of a new directory
- * @throws IllegalStateException if the directory is unusable, with the reason and the remedy
- */
+     * Opens the directory, creating it if necessary.
+     *
+     * @param random generates the disk ID of a new directory
+     * @throws IllegalStateException if the directory is unusable, with the reason and the remedy
+     */
     public static NodeDirectory open(
-            Path path, String cluster, NodeName self, RandomGenerator random, FatalHandler fatalHandler) {
+            Path path,
+            String cluster,
+            NodeName self,
+            RandomGenerator random,
+            FatalHandler fatalHandler) {
         CloseableStack resources = new CloseableStack();
         try {
             return open(path.toAbsolutePath(), cluster, self, random, fatalHandler, resources);
@@ -88,7 +95,9 @@ public final class NodeDirectory implements AutoCloseable {
             rejectAtomixData(path);
         }
         DiskIdentity identity = DiskIdentity.readOrCreate(directory, isNew, cluster, self, random);
-        HardStateFile hardState = HardStateFile.open(directory, isNew, new DiskFailureHandler(directory, fatalHandler));
+        HardStateFile hardState =
+                HardStateFile.open(
+                        directory, isNew, new DiskFailureHandler(directory, fatalHandler));
         ExecutorService background =
                 resources.add(
                         Executors.newSingleThreadExecutor(
@@ -117,24 +126,34 @@ public final class NodeDirectory implements AutoCloseable {
         }
         try (Stream<Path> listing = Files.list(atomixDirectory)) {
             Optional<Path> segment =
-                    listing.filter(file -> file.getFileName().toString().matches("control-.*\\.log"))
+                    listing.filter(file ->
+                                    file.getFileName().toString().matches("control-.*\\.log"))
                             .findFirst();
             if (segment.isPresent()) {
                 throw new IllegalStateException(
-                        segment.get() + " was written by the Atomix engine, and this engine cannot read it: back up the control cluster with the version that wrote it, and restore it into empty directories");
+                        segment.get()
+                                + " was written by the Atomix engine, and this engine cannot read"
+                                + " it: back up the control cluster with the version that wrote it,"
+                                + " and restore it into empty directories");
             }
         }
     }
 
     private static String describeOpenFailure(Path path, IOException cause) {
         return cause instanceof AccessDeniedException denied
-                ? denied.getFile() + " is not readable and writable by this user: run portoland as the owner of " + path + ", or change its owner"
-                : path + " cannot be opened (" + cause.getMessage() + "): check that the disk is healthy and has free space, or use another --data-dir";
+                ? denied.getFile()
+                        + " is not readable and writable by this user: run portoland as the owner"
+                        + " of "
+                        + path
+                        + ", or change its owner"
+                : path
+                        + " cannot be opened ("
+                        + cause.getMessage()
+                        + "): check that the disk is healthy and has free space, or use another"
+                        + " --data-dir";
     }
 
-    /**
- * Returns the disk ID, which changes only if the directory is lost and recreated. Never 0.
- */
+    /** Returns the disk ID, which changes only if the directory is lost and recreated. Never 0. */
     public long diskId() {
         return identity.disk();
     }
@@ -147,9 +166,7 @@ public final class NodeDirectory implements AutoCloseable {
         return journal;
     }
 
-    /**
- * Closes the files and releases the lock. Unsynced entries may be lost.
- */
+    /** Closes the files and releases the lock. Unsynced entries may be lost. */
     @Override
     public void close() throws IOException {
         resources.close();

@@ -1,8 +1,6 @@
 package dev.portolan.control.journal;
 
-/**
- * A parser for file names that consist of a number and a suffix, such as {@code 12.log}.
- */
+/** A parser for file names that consist of a number and a suffix, such as {@code 12.log}. */
 final class NumberedFileNames {
     private static final String DIGITS = "[0-9]{1,18}";
 

@@ -1,8 +1,8 @@
 package dev.portolan.control.journal;
 
+import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.disk.DirectoryLock;
 import dev.portolan.control.disk.LocalDisk;
-import dev.portolan.control.disk.CloseableStack;
 import dev.portolan.control.raft.LogEntry;
 import dev.portolan.control.raft.LogPosition;
 import dev.portolan.control.raft.RaftSnapshot;
@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A read-only view of a stopped node's data directory. A corrupt journal is readable up to the corruption. The view holds the directory lock, so the node cannot start until it is closed. Not thread-safe.
+ * A read-only view of a stopped node's data directory. A corrupt journal is readable up to the
+ * corruption. The view holds the directory lock, so the node cannot start until it is closed. Not
+ * thread-safe.
  */
 public final class OfflineJournal implements AutoCloseable {
     private static final int BATCH_BYTES = 1024 * 1024;
@@ -42,10 +44,12 @@ public final class OfflineJournal implements AutoCloseable {
     }
 
     /**
- * Locks and scans a data directory.
- * @param path the root of a {@link NodeDirectory}
- * @throws IllegalStateException if it has no journal, the node is running, or the identity file is corrupt
- */
+     * Locks and scans a data directory.
+     *
+     * @param path the root of a {@link NodeDirectory}
+     * @throws IllegalStateException if it has no journal, the node is running, or the identity file
+     *     is corrupt
+     */
     public static OfflineJournal open(Path path) throws IOException {
         Path journal = path.resolve(NodeDirectory.JOURNAL_DIRECTORY);
         if (!Files.isDirectory(journal)) {
@@ -68,9 +72,7 @@ public final class OfflineJournal implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the latest modification time of any journal file.
- */
+    /** Returns the latest modification time of any journal file. */
     private static Instant lastModified(Path journal) throws IOException {
         Instant newest = Instant.EPOCH;
         try (Stream<Path> files = Files.list(journal)) {
@@ -82,39 +84,34 @@ public final class OfflineJournal implements AutoCloseable {
         return newest;
     }
 
-    /**
- * Returns the name of the node's control cluster.
- */
+    /** Returns the name of the node's control cluster. */
     public String cluster() {
         return identity.cluster();
     }
 
-    /**
- * Returns the time of the node's last write.
- */
+    /** Returns the time of the node's last write. */
     public Instant lastModified() {
         return lastModified;
     }
 
-    /**
- * Returns the intact snapshots, newest first.
- */
+    /** Returns the intact snapshots, newest first. */
     public List<RaftSnapshot> snapshots() {
         return snapshots;
     }
 
-    /**
- * Describes where and why the journal is corrupt, or returns empty if it ends cleanly.
- */
+    /** Describes where and why the journal is corrupt, or returns empty if it ends cleanly. */
     public Optional<String> corruption() {
         return scan.isTorn() ? Optional.of(scan.describeEnd()) : Optional.empty();
     }
 
     /**
- * Passes each entry after {@code from} to the consumer, in order. Passes none if the journal conflicts with {@code from}, which means that an installed snapshot has superseded it.
- * @throws IOException if there is a gap between {@code from} and the first entry
- */
-    public void forEachEntryAfter(LogPosition from, Consumer<LogEntry> consumer) throws IOException {
+     * Passes each entry after {@code from} to the consumer, in order. Passes none if the journal
+     * conflicts with {@code from}, which means that an installed snapshot has superseded it.
+     *
+     * @throws IOException if there is a gap between {@code from} and the first entry
+     */
+    public void forEachEntryAfter(LogPosition from, Consumer<LogEntry> consumer)
+            throws IOException {
         if (scan.segments().isEmpty() || from.index() >= scan.last().index()) {
             return;
         }

@@ -15,14 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The journal's next segment file, created in the background. The file is zero-filled and its directory entry is synced, so its space is reserved and appends do not have to extend it.
+ * The journal's next segment file, created in the background. The file is zero-filled and its
+ * directory entry is synced, so its space is reserved and appends do not have to extend it.
  */
 final class PreallocatedSegment implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PreallocatedSegment.class);
 
-    /**
- * A disk that takes longer to allocate a segment is treated as failed.
- */
+    /** A disk that takes longer to allocate a segment is treated as failed. */
     private static final long TIMEOUT_SECONDS = 60;
 
     private final Disk disk;
@@ -45,9 +44,7 @@ final class PreallocatedSegment implements AutoCloseable {
         return sizeBytes;
     }
 
-    /**
- * Waits for the file and returns it. Retries once if the background allocation failed.
- */
+    /** Waits for the file and returns it. Retries once if the background allocation failed. */
     DiskFile take() throws IOException {
         try {
             return await();
@@ -83,9 +80,7 @@ final class PreallocatedSegment implements AutoCloseable {
         }
     }
 
-    /**
- * Closes the file if the journal shuts down without using it.
- */
+    /** Closes the file if the journal shuts down without using it. */
     @Override
     public void close() throws IOException {
         try {

@@ -4,8 +4,8 @@ import dev.portolan.control.disk.Disk;
 import dev.portolan.control.peer.WireCodec;
 import dev.portolan.control.peer.WireReader;
 import dev.portolan.control.peer.WireWriter;
-import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftSnapshot;
 
 import org.slf4j.Logger;
@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Storage for Raft snapshots, one atomically written file each. The newest two are retained. Thread-safe.
+ * Storage for Raft snapshots, one atomically written file each. The newest two are retained.
+ * Thread-safe.
  */
 final class RaftSnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(RaftSnapshotStore.class);
@@ -34,9 +35,7 @@ final class RaftSnapshotStore {
         this.disk = disk;
     }
 
-    /**
- * Durably writes a snapshot and deletes the ones that are no longer retained.
- */
+    /** Durably writes a snapshot and deletes the ones that are no longer retained. */
     synchronized void save(RaftSnapshot snapshot) throws IOException {
         file(snapshot.lastIncluded().index() + SUFFIX).write(snapshot);
         List<String> names = fileNames();
@@ -45,16 +44,12 @@ final class RaftSnapshotStore {
         }
     }
 
-    /**
- * Returns the newest intact snapshot.
- */
+    /** Returns the newest intact snapshot. */
     synchronized Optional<RaftSnapshot> newest() throws IOException {
         return readAll().stream().findFirst();
     }
 
-    /**
- * Returns the intact snapshots, newest first.
- */
+    /** Returns the intact snapshots, newest first. */
     synchronized List<RaftSnapshot> readAll() throws IOException {
         List<RaftSnapshot> intact = new ArrayList<>();
         for (String name : fileNames()) {
@@ -71,9 +66,7 @@ final class RaftSnapshotStore {
         return new ChecksummedFile<>(disk, name, "PTLNMARK", FORMAT, CODEC);
     }
 
-    /**
- * Lists the snapshot files, newest first.
- */
+    /** Lists the snapshot files, newest first. */
     private List<String> fileNames() throws IOException {
         return disk.listFiles().stream()
                 .filter(name -> NumberedFileNames.matches(name, SUFFIX))

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A read-only scan that verifies every record of a journal. The scan stops at the first invalid header or record. The caller decides whether that is a harmless torn write or a loss of acknowledged entries.
+ * A read-only scan that verifies every record of a journal. The scan stops at the first invalid
+ * header or record. The caller decides whether that is a harmless torn write or a loss of
+ * acknowledged entries.
  */
 final class SegmentScan implements AutoCloseable {
     static final String SUFFIX = ".log";
@@ -35,10 +37,11 @@ final class SegmentScan implements AutoCloseable {
     }
 
     /**
- * Scans all segment files.
- * @param diskId the node's disk ID
- * @throws IllegalStateException if a segment belongs to another node or has a newer format
- */
+     * Scans all segment files.
+     *
+     * @param diskId the node's disk ID
+     * @throws IllegalStateException if a segment belongs to another node or has a newer format
+     */
     static SegmentScan of(Disk disk, long diskId) throws IOException {
         SegmentScan scan = new SegmentScan(disk, diskId);
         try {
@@ -64,23 +67,17 @@ final class SegmentScan implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the valid segments, still open, oldest first.
- */
+    /** Returns the valid segments, still open, oldest first. */
     List<JournalSegmentFile> segments() {
         return segments;
     }
 
-    /**
- * Returns the names of the segment files after the end of the journal.
- */
+    /** Returns the names of the segment files after the end of the journal. */
     List<String> trailingFiles() {
         return trailingFiles;
     }
 
-    /**
- * Returns the highest number in any segment file name.
- */
+    /** Returns the highest number in any segment file name. */
     long lastFileNumber() {
         return lastFileNumber;
     }
@@ -93,33 +90,30 @@ final class SegmentScan implements AutoCloseable {
         return terms;
     }
 
-    /**
- * Returns the CRC of the last valid record.
- */
+    /** Returns the CRC of the last valid record. */
     int lastCrc() {
         return lastCrc;
     }
 
-    /**
- * Returns true if invalid data follows the last valid record.
- */
+    /** Returns true if invalid data follows the last valid record. */
     boolean isTorn() {
         return isTorn;
     }
 
-    /**
- * Describes where and why the journal ends, for use at the start of a message.
- */
+    /** Describes where and why the journal ends, for use at the start of a message. */
     String describeEnd() {
         return "the journal in %s ends at entry %d (%s)"
                 .formatted(disk.describe(""), last.index(), endReason);
     }
 
     /**
- * Returns true if the journal connects to the snapshot's last entry. False is legitimate when a power loss discarded unacknowledged entries that the snapshot already covers.
- * @param durableIndex the last acknowledged index
- * @throws IllegalStateException if there is a gap after the snapshot, or it conflicts with an acknowledged entry
- */
+     * Returns true if the journal connects to the snapshot's last entry. False is legitimate when a
+     * power loss discarded unacknowledged entries that the snapshot already covers.
+     *
+     * @param durableIndex the last acknowledged index
+     * @throws IllegalStateException if there is a gap after the snapshot, or it conflicts with an
+     *     acknowledged entry
+     */
     boolean continuesFrom(LogPosition snapshot, long durableIndex) {
         if (segments.isEmpty() || snapshot.index() > last.index()) {
             return false;
@@ -139,9 +133,7 @@ final class SegmentScan implements AutoCloseable {
         return termMatches;
     }
 
-    /**
- * Loads a file if it continues the journal, and returns true if it does.
- */
+    /** Loads a file if it continues the journal, and returns true if it does. */
     private boolean scanFile(String name) throws IOException {
         DiskFile file = disk.open(name);
         boolean belongsToJournal = false;
@@ -159,10 +151,9 @@ final class SegmentScan implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the header, or empty if it is corrupt or the file is preallocated but unused.
- */
-    private Optional<JournalSegmentHeader> readHeader(String name, DiskFile file) throws IOException {
+    /** Returns the header, or empty if it is corrupt or the file is preallocated but unused. */
+    private Optional<JournalSegmentHeader> readHeader(String name, DiskFile file)
+            throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(JournalSegmentHeader.BYTES);
         if (file.size() >= JournalSegmentHeader.BYTES) {
             file.read(bytes, 0);
@@ -171,7 +162,8 @@ final class SegmentScan implements AutoCloseable {
             endReason = name + " is empty";
             return Optional.empty();
         }
-        Optional<JournalSegmentHeader> header = JournalSegmentHeader.read(bytes, disk.describe(name));
+        Optional<JournalSegmentHeader> header =
+                JournalSegmentHeader.read(bytes, disk.describe(name));
         if (header.isEmpty()) {
             markTorn(name + " has a damaged header");
         }
@@ -180,7 +172,8 @@ final class SegmentScan implements AutoCloseable {
 
     private boolean continuesChain(String name, JournalSegmentHeader header) {
         if (header.diskId() != diskId) {
-            throw LogCorruption.exception(disk.describe(name) + " belongs to another node's journal");
+            throw LogCorruption.exception(
+                    disk.describe(name) + " belongs to another node's journal");
         }
         if (segments.isEmpty()) {
             last = header.base();
@@ -188,14 +181,20 @@ final class SegmentScan implements AutoCloseable {
             return true;
         }
         if (!header.base().equals(last) || header.previousCrc() != lastCrc) {
-            markTorn(name + " does not continue the previous segment: it follows a different entry " + header.base().index());
+            markTorn(
+                    name
+                            + " does not continue the previous segment: it follows a different"
+                            + " entry "
+                            + header.base().index());
             return false;
         }
         return true;
     }
 
-    private void loadSegment(String name, DiskFile file, JournalSegmentHeader header) throws IOException {
-        JournalSegmentFile segment = new JournalSegmentFile(name, file, file.size(), last, header.crc());
+    private void loadSegment(String name, DiskFile file, JournalSegmentHeader header)
+            throws IOException {
+        JournalSegmentFile segment =
+                new JournalSegmentFile(name, file, file.size(), last, header.crc());
         JournalRecordReader reader = segment.load(terms);
         segments.add(segment);
         last = new LogPosition(reader.index(), reader.term());

@@ -3,7 +3,8 @@ package dev.portolan.control.journal;
 import java.util.Arrays;
 
 /**
- * A sparse in-memory map from log index to file offset for one segment. A read scans forward from the nearest indexed record. Not thread-safe.
+ * A sparse in-memory map from log index to file offset for one segment. A read scans forward from
+ * the nearest indexed record. Not thread-safe.
  */
 final class SparseOffsetIndex {
     private static final int MIN_SPACING_BYTES = 64 * 1024;
@@ -16,9 +17,10 @@ final class SparseOffsetIndex {
     private int count;
 
     /**
- * Indexes a record if it is far enough from the last indexed one.
- * @param previousCrc the CRC of the preceding record
- */
+     * Indexes a record if it is far enough from the last indexed one.
+     *
+     * @param previousCrc the CRC of the preceding record
+     */
     void offer(long index, long offset, int previousCrc) {
         if (count > 0 && offset - offsets[count - 1] < MIN_SPACING_BYTES) {
             return;
@@ -35,8 +37,9 @@ final class SparseOffsetIndex {
     }
 
     /**
- * Returns the slot of the last indexed record at or before {@code index}, or -1 if there is none.
- */
+     * Returns the slot of the last indexed record at or before {@code index}, or -1 if there is
+     * none.
+     */
     int floorSlot(long index) {
         int found = Arrays.binarySearch(indexes, 0, count, index);
         return found >= 0 ? found : -found - 2;

@@ -4,9 +4,7 @@ import dev.portolan.control.raft.LogPosition;
 
 import java.util.Arrays;
 
-/**
- * A run-length encoded map from log index to term. Not thread-safe.
- */
+/** A run-length encoded map from log index to term. Not thread-safe. */
 final class TermIndex {
     private static final int INITIAL_CAPACITY = 8;
 
@@ -14,16 +12,12 @@ final class TermIndex {
     private long[] terms = new long[INITIAL_CAPACITY];
     private int count;
 
-    /**
- * Creates an index that contains only {@code base}, the entry before the log's first.
- */
+    /** Creates an index that contains only {@code base}, the entry before the log's first. */
     TermIndex(LogPosition base) {
         add(base.index(), base.term());
     }
 
-    /**
- * Records an entry's term. Indexes must be added in ascending order.
- */
+    /** Records an entry's term. Indexes must be added in ascending order. */
     void add(long index, long term) {
         if (count > 0 && terms[count - 1] == term) {
             return;
@@ -53,9 +47,7 @@ final class TermIndex {
         runStarts[0] = index;
     }
 
-    /**
- * Searches backwards, because nearly all lookups are for the latest term.
- */
+    /** Searches backwards, because nearly all lookups are for the latest term. */
     private int findRun(long index) {
         int run = count - 1;
         while (run > 0 && runStarts[run] > index) {

@@ -10,7 +10,8 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This node's last applied index (Raft's {@code lastApplied}), with futures for waiting on a later one.
+ * This node's last applied index (Raft's {@code lastApplied}), with futures for waiting on a later
+ * one.
  */
 public final class AppliedIndex {
     private record Waiter(long index, CompletableFuture<Long> reached) {}
@@ -21,8 +22,10 @@ public final class AppliedIndex {
     private boolean closed;
 
     /**
- * The lowest index that has a waiter. Below it, the apply thread takes no lock. That thread writes {@link #value} and then reads this field, and waiters do the opposite, so no wakeup is lost.
- */
+     * The lowest index that has a waiter. Below it, the apply thread takes no lock. That thread
+     * writes {@link #value} and then reads this field, and waiters do the opposite, so no wakeup is
+     * lost.
+     */
     private volatile long lowestAwaited = Long.MAX_VALUE;
 
     private volatile long value;
@@ -31,9 +34,7 @@ public final class AppliedIndex {
         return value;
     }
 
-    /**
- * Raises the index and completes the waiters it reaches. Must not be called concurrently.
- */
+    /** Raises the index and completes the waiters it reaches. Must not be called concurrently. */
     public void advance(long index) {
         value = Math.max(value, index);
         if (value >= lowestAwaited) {
@@ -41,9 +42,7 @@ public final class AppliedIndex {
         }
     }
 
-    /**
- * Returns a future that completes with {@code index} once this node has applied that entry.
- */
+    /** Returns a future that completes with {@code index} once this node has applied that entry. */
     public CompletableFuture<Long> whenApplied(long index) {
         if (value >= index) {
             return CompletableFuture.completedFuture(index);
@@ -63,9 +62,7 @@ public final class AppliedIndex {
         return waiter.reached();
     }
 
-    /**
- * Fails all current and future waits for entries that have not been applied.
- */
+    /** Fails all current and future waits for entries that have not been applied. */
     public void close() {
         List<Waiter> remaining;
         synchronized (this) {

@@ -2,8 +2,8 @@ package dev.portolan.control.log;
 
 import dev.portolan.control.disk.FatalHandler;
 import dev.portolan.control.raft.LogEntry;
-import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.model.control.Term;
 
@@ -14,22 +14,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The thread that applies committed entries to the state machine and takes snapshots. It is separate from the Raft thread so that a slow command does not delay heartbeats. Any failure stops the process.
+ * The thread that applies committed entries to the state machine and takes snapshots. It is
+ * separate from the Raft thread so that a slow command does not delay heartbeats. Any failure stops
+ * the process.
  */
 final class ApplyLoop implements AutoCloseable {
-    /**
- * The limit on queued entries. Further committed entries wait in the journal.
- */
+    /** The limit on queued entries. Further committed entries wait in the journal. */
     private static final long MAX_QUEUED_BYTES = 16 * 1024 * 1024;
 
-    /**
- * The minimum amount of log applied between two snapshots.
- */
+    /** The minimum amount of log applied between two snapshots. */
     private static final long MIN_SNAPSHOT_INTERVAL_BYTES = 64 * 1024 * 1024;
 
     /**
- * The snapshot interval is at least this multiple of the bytes applied while the last snapshot was being written. This keeps a large state from being written continuously.
- */
+     * The snapshot interval is at least this multiple of the bytes applied while the last snapshot
+     * was being written. This keeps a large state from being written continuously.
+     */
     private static final long SNAPSHOT_INTERVAL_FACTOR = 8;
 
     private static final long CLOSE_TIMEOUT_MILLIS = 10_000;
@@ -48,13 +47,12 @@ final class ApplyLoop implements AutoCloseable {
     private RaftMembership membership;
 
     /**
- * The last index in the restored state, which may be past the requested snapshot. Commands up to it are skipped.
- */
+     * The last index in the restored state, which may be past the requested snapshot. Commands up
+     * to it are skipped.
+     */
     private long restoredIndex;
 
-    /**
- * The last index included in the latest snapshot.
- */
+    /** The last index included in the latest snapshot. */
     private long snapshot;
 
     private boolean isWritingSnapshot;
@@ -63,11 +61,14 @@ final class ApplyLoop implements AutoCloseable {
     private long snapshotThresholdBytes = MIN_SNAPSHOT_INTERVAL_BYTES;
 
     /**
- * Creates the loop without starting it.
- * @param membership the membership before the first entry
- * @param onSnapshot receives each snapshot; must not block, and must arrange for {@link StateMachine#awaitSnapshot} and then {@link #onSnapshotSaved} to be called
- * @param wakeRaftLoop called when a term's no-op entry has been applied or the queue has capacity again; must not block
- */
+     * Creates the loop without starting it.
+     *
+     * @param membership the membership before the first entry
+     * @param onSnapshot receives each snapshot; must not block, and must arrange for {@link
+     *     StateMachine#awaitSnapshot} and then {@link #onSnapshotSaved} to be called
+     * @param wakeRaftLoop called when a term's no-op entry has been applied or the queue has
+     *     capacity again; must not block
+     */
     ApplyLoop(
             StateMachine stateMachine,
             AppliedIndex applied,
@@ -83,9 +84,7 @@ final class ApplyLoop implements AutoCloseable {
         this.fatalHandler = fatalHandler;
     }
 
-    /**
- * Restores the initial state on the calling thread. Call this before {@link #start}.
- */
+    /** Restores the initial state on the calling thread. Call this before {@link #start}. */
     void restoreAtStartup(RaftSnapshot snapshot) {
         restore(snapshot);
     }
@@ -94,22 +93,19 @@ final class ApplyLoop implements AutoCloseable {
         thread.start();
     }
 
-    /**
- * Returns true if more entries may be queued.
- */
+    /** Returns true if more entries may be queued. */
     boolean hasCapacity() {
         return queuedBytes.get() < MAX_QUEUED_BYTES;
     }
 
-    /**
- * Queues the next committed entries, which must be in log order.
- */
+    /** Queues the next committed entries, which must be in log order. */
     void apply(List<LogEntry> entries) {
         long bytes = entries.stream().mapToLong(LogEntry::sizeBytes).sum();
         queuedBytes.addAndGet(bytes);
         tasks.add(() -> {
             entries.forEach(this::apply);
-            if (queuedBytes.addAndGet(-bytes) < MAX_QUEUED_BYTES && queuedBytes.get() + bytes >= MAX_QUEUED_BYTES) {
+            if (queuedBytes.addAndGet(-bytes) < MAX_QUEUED_BYTES
+                    && queuedBytes.get() + bytes >= MAX_QUEUED_BYTES) {
                 wakeRaftLoop.run();
             }
             bytesSinceSnapshot += bytes;
@@ -120,9 +116,7 @@ final class ApplyLoop implements AutoCloseable {
         });
     }
 
-    /**
- * Queues a restore from a snapshot. The callback runs on the apply thread.
- */
+    /** Queues a restore from a snapshot. The callback runs on the apply thread. */
     void restore(RaftSnapshot snapshot, Runnable onRestored) {
         tasks.add(() -> {
             restore(snapshot);
@@ -130,26 +124,23 @@ final class ApplyLoop implements AutoCloseable {
         });
     }
 
-    /**
- * Queues a snapshot, which is skipped if one is still being written.
- */
+    /** Queues a snapshot, which is skipped if one is still being written. */
     void requestSnapshot() {
         tasks.add(this::takeSnapshot);
     }
 
-    /**
- * Reports that the latest snapshot is durable.
- */
+    /** Reports that the latest snapshot is durable. */
     void onSnapshotSaved() {
         tasks.add(() -> {
             isWritingSnapshot = false;
-            snapshotThresholdBytes = Math.max(MIN_SNAPSHOT_INTERVAL_BYTES, SNAPSHOT_INTERVAL_FACTOR * bytesSinceWriteBegan);
+            snapshotThresholdBytes =
+                    Math.max(
+                            MIN_SNAPSHOT_INTERVAL_BYTES,
+                            SNAPSHOT_INTERVAL_FACTOR * bytesSinceWriteBegan);
         });
     }
 
-    /**
- * Stops the thread and waits for it. Entries still queued are applied after the next start.
- */
+    /** Stops the thread and waits for it. Entries still queued are applied after the next start. */
     @Override
     public void close() {
         closed = true;
@@ -169,7 +160,8 @@ final class ApplyLoop implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
-            fatalHandler.stop("the state machine failed at or after entry " + lastApplied.index(), e);
+            fatalHandler.stop(
+                    "the state machine failed at or after entry " + lastApplied.index(), e);
         }
     }
 
@@ -178,7 +170,8 @@ final class ApplyLoop implements AutoCloseable {
             return;
         }
         if (entry.index() != lastApplied.index() + 1) {
-            throw new IllegalStateException(entry + " does not follow the last applied entry " + lastApplied);
+            throw new IllegalStateException(
+                    entry + " does not follow the last applied entry " + lastApplied);
         }
         lastApplied = entry.position();
         switch (entry.kind()) {
@@ -201,7 +194,8 @@ final class ApplyLoop implements AutoCloseable {
         lastApplied = snapshot.lastIncluded();
         this.snapshot = lastApplied.index();
         membership = snapshot.membership();
-        restoredIndex = stateMachine.restore(new LogIndex(lastApplied.index()), snapshot.data()).value();
+        restoredIndex =
+                stateMachine.restore(new LogIndex(lastApplied.index()), snapshot.data()).value();
         applied.advance(lastApplied.index());
         bytesSinceSnapshot = 0;
     }
@@ -214,6 +208,10 @@ final class ApplyLoop implements AutoCloseable {
         snapshot = lastApplied.index();
         bytesSinceSnapshot = 0;
         bytesSinceWriteBegan = 0;
-        onSnapshot.accept(new RaftSnapshot(lastApplied, membership, stateMachine.snapshot(new LogIndex(lastApplied.index()))));
+        onSnapshot.accept(
+                new RaftSnapshot(
+                        lastApplied,
+                        membership,
+                        stateMachine.snapshot(new LogIndex(lastApplied.index()))));
     }
 }

@@ -2,9 +2,7 @@ package dev.portolan.control.log;
 
 import java.time.Duration;
 
-/**
- * The time, on the {@link System#nanoTime} clock, by which a call must finish.
- */
+/** The time, on the {@link System#nanoTime} clock, by which a call must finish. */
 record CallDeadline(long nanos) {
     static CallDeadline after(Duration timeout) {
         return new CallDeadline(System.nanoTime() + timeout.toNanos());

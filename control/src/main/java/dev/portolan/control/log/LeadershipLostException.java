@@ -1,7 +1,8 @@
 package dev.portolan.control.log;
 
 /**
- * Thrown when the leader steps down while a proposal is in flight. The command may or may not be committed.
+ * Thrown when the leader steps down while a proposal is in flight. The command may or may not be
+ * committed.
  */
 public final class LeadershipLostException extends RuntimeException {
     private static final long serialVersionUID = 1L;

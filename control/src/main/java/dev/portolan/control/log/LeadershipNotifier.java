@@ -14,7 +14,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The {@link Leadership} that a log engine publishes to the rest of the process. Listeners run one at a time on a dedicated thread.
+ * The {@link Leadership} that a log engine publishes to the rest of the process. Listeners run one
+ * at a time on a dedicated thread.
  */
 public final class LeadershipNotifier implements Leadership, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipNotifier.class);
@@ -37,8 +38,9 @@ public final class LeadershipNotifier implements Leadership, AutoCloseable {
     }
 
     /**
- * Sets the term in which this node leads, and notifies the listeners if it changed. Does nothing once closed.
- */
+     * Sets the term in which this node leads, and notifies the listeners if it changed. Does
+     * nothing once closed.
+     */
     public synchronized void set(Optional<Term> term) {
         if (closed || leaderTerm.equals(term)) {
             return;

@@ -3,16 +3,15 @@ package dev.portolan.control.log;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The {@link LeaderEndpoint} that submits requests to this node's own Raft loop.
- */
+/** The {@link LeaderEndpoint} that submits requests to this node's own Raft loop. */
 final class LocalRaftLeader implements LeaderEndpoint {
     private final RaftLoop loop;
     private final ReadIndexBatcher reads;
 
     /**
- * Creates the endpoint. Read rounds need no timeout, because a leader without a quorum steps down and fails them.
- */
+     * Creates the endpoint. Read rounds need no timeout, because a leader without a quorum steps
+     * down and fails them.
+     */
     LocalRaftLeader(RaftLoop loop) {
         this.loop = loop;
         this.reads =

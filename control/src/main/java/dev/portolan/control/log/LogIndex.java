@@ -1,12 +1,11 @@
 package dev.portolan.control.log;
 
 /**
- * The index of a log entry, as distinct from a store revision or a term. The indexes of consecutive commands may have gaps.
+ * The index of a log entry, as distinct from a store revision or a term. The indexes of consecutive
+ * commands may have gaps.
  */
 public record LogIndex(long value) implements Comparable<LogIndex> {
-    /**
- * The index before the first entry.
- */
+    /** The index before the first entry. */
     public static final LogIndex NONE = new LogIndex(0);
 
     public LogIndex {

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An in-process {@link CommandLog} for tests and simulations, without disk, network or threads. Every node that is not paused applies a command before {@link #propose} returns.
+ * An in-process {@link CommandLog} for tests and simulations, without disk, network or threads.
+ * Every node that is not paused applies a command before {@link #propose} returns.
  */
 public final class MemoryCommandLog implements CommandLog {
     private static final class Entry {
@@ -24,9 +25,7 @@ public final class MemoryCommandLog implements CommandLog {
         }
     }
 
-    /**
- * The log, term and leader that all nodes share.
- */
+    /** The log, term and leader that all nodes share. */
     private static final class Group {
         final List<Entry> entries = new ArrayList<>();
         final List<MemoryCommandLog> nodes = new ArrayList<>();
@@ -49,9 +48,7 @@ public final class MemoryCommandLog implements CommandLog {
         group.nodes.add(this);
     }
 
-    /**
- * Creates one node per state machine. The first node is the leader of term 1.
- */
+    /** Creates one node per state machine. The first node is the leader of term 1. */
     public static List<MemoryCommandLog> createGroup(List<StateMachine> stateMachines) {
         Group group = new Group();
         stateMachines.forEach(stateMachine -> new MemoryCommandLog(group, stateMachine));
@@ -121,18 +118,14 @@ public final class MemoryCommandLog implements CommandLog {
         toNotify.forEach(Runnable::run);
     }
 
-    /**
- * Stops this node from applying entries and serving requests until {@link #resume}.
- */
+    /** Stops this node from applying entries and serving requests until {@link #resume}. */
     public void pause() {
         synchronized (group) {
             paused = true;
         }
     }
 
-    /**
- * Resumes this node and applies the entries it missed.
- */
+    /** Resumes this node and applies the entries it missed. */
     public void resume() {
         synchronized (group) {
             paused = false;
@@ -140,9 +133,7 @@ public final class MemoryCommandLog implements CommandLog {
         }
     }
 
-    /**
- * Installs a snapshot of another node's state, as a follower that lags too far would.
- */
+    /** Installs a snapshot of another node's state, as a follower that lags too far would. */
     public void restoreFrom(MemoryCommandLog other) {
         synchronized (group) {
             LogIndex index = new LogIndex(other.applied);

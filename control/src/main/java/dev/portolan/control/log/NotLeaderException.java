@@ -1,7 +1,8 @@
 package dev.portolan.control.log;
 
 /**
- * Thrown when a request reaches a node that is not the leader. The request had no effect and can be retried.
+ * Thrown when a request reaches a node that is not the leader. The request had no effect and can be
+ * retried.
  */
 public final class NotLeaderException extends RuntimeException {
     private static final long serialVersionUID = 1L;

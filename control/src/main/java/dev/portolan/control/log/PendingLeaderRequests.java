@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The proposals and ReadIndex requests that the leader has accepted but not yet completed. Confined to the Raft thread.
+ * The proposals and ReadIndex requests that the leader has accepted but not yet completed. Confined
+ * to the Raft thread.
  */
 final class PendingLeaderRequests {
     private final Raft raft;
@@ -19,9 +20,7 @@ final class PendingLeaderRequests {
     private final Deque<PendingProposal> uncommitted = new ArrayDeque<>();
     private final Deque<PendingRead> unconfirmedReads = new ArrayDeque<>();
 
-    /**
- * An entry that this node appended as leader and that awaits commitment.
- */
+    /** An entry that this node appended as leader and that awaits commitment. */
     private record PendingProposal(LogPosition position, CompletableFuture<Long> index) {}
 
     private record PendingRead(Raft.ReadState readState, CompletableFuture<Long> index) {}
@@ -30,9 +29,7 @@ final class PendingLeaderRequests {
         this.raft = raft;
     }
 
-    /**
- * Buffers a proposal until the next {@link #appendBatch}.
- */
+    /** Buffers a proposal until the next {@link #appendBatch}. */
     void propose(RaftLoopEvent.Propose proposal) {
         batch.add(proposal);
     }
@@ -40,21 +37,22 @@ final class PendingLeaderRequests {
     void readIndex(CompletableFuture<Long> index, long now) {
         raft.readIndex(now)
                 .ifPresentOrElse(
-                        readState -> unconfirmedReads.add(new PendingRead(readState, index)), () -> failNotLeader(index));
+                        readState -> unconfirmedReads.add(new PendingRead(readState, index)),
+                        () -> failNotLeader(index));
     }
 
     /**
- * Completes {@code index} once an already appended entry is committed.
- * @param position empty if Raft rejected the entry, which fails the future
- */
+     * Completes {@code index} once an already appended entry is committed.
+     *
+     * @param position empty if Raft rejected the entry, which fails the future
+     */
     void trackCommit(Optional<LogPosition> position, CompletableFuture<Long> index) {
         position.ifPresentOrElse(
-                appended -> uncommitted.add(new PendingProposal(appended, index)), () -> failNotLeader(index));
+                appended -> uncommitted.add(new PendingProposal(appended, index)),
+                () -> failNotLeader(index));
     }
 
-    /**
- * Appends all buffered proposals as one batch.
- */
+    /** Appends all buffered proposals as one batch. */
     void appendBatch() {
         if (batch.isEmpty()) {
             return;
@@ -64,16 +62,19 @@ final class PendingLeaderRequests {
         for (int i = 0; i < batch.size(); i++) {
             int offset = i;
             trackCommit(
-                    first.map(position -> new LogPosition(position.index() + offset, position.term())),
+                    first.map(position ->
+                            new LogPosition(position.index() + offset, position.term())),
                     batch.get(i).index());
         }
         batch.clear();
     }
 
     /**
- * Completes committed proposals and confirmed reads, and fails the requests of a lost leadership.
- * @param isLeader true if this node is the leader of {@code term}
- */
+     * Completes committed proposals and confirmed reads, and fails the requests of a lost
+     * leadership.
+     *
+     * @param isLeader true if this node is the leader of {@code term}
+     */
     void completeReady(long term, boolean isLeader) {
         while (!uncommitted.isEmpty()
                 && uncommitted.element().position().term() == term
@@ -81,14 +82,19 @@ final class PendingLeaderRequests {
             PendingProposal done = uncommitted.remove();
             done.index().complete(done.position().index());
         }
-        while (!unconfirmedReads.isEmpty() && raft.isReadConfirmed(unconfirmedReads.element().readState())) {
+        while (!unconfirmedReads.isEmpty()
+                && raft.isReadConfirmed(unconfirmedReads.element().readState())) {
             PendingRead done = unconfirmedReads.remove();
             done.index().complete(done.readState().commitPosition().index());
         }
         while (!uncommitted.isEmpty() && uncommitted.element().position().term() != term) {
-            uncommitted.remove().index().completeExceptionally(new LeadershipLostException("a new term has started"));
+            uncommitted
+                    .remove()
+                    .index()
+                    .completeExceptionally(new LeadershipLostException("a new term has started"));
         }
-        while (!unconfirmedReads.isEmpty() && unconfirmedReads.element().readState().term() != term) {
+        while (!unconfirmedReads.isEmpty()
+                && unconfirmedReads.element().readState().term() != term) {
             failNotLeader(unconfirmedReads.remove().index());
         }
         if (!isLeader) {
@@ -96,12 +102,11 @@ final class PendingLeaderRequests {
         }
     }
 
-    /**
- * Fails every uncommitted proposal and unconfirmed read.
- */
+    /** Fails every uncommitted proposal and unconfirmed read. */
     void failAll() {
         while (!uncommitted.isEmpty()) {
-            uncommitted.remove()
+            uncommitted
+                    .remove()
                     .index()
                     .completeExceptionally(new LeadershipLostException("this node stepped down"));
         }

@@ -1,16 +1,16 @@
 package dev.portolan.control.log;
 
-import dev.portolan.control.disk.FatalHandler;
 import dev.portolan.control.disk.CloseableStack;
+import dev.portolan.control.disk.FatalHandler;
 import dev.portolan.control.journal.Journal;
 import dev.portolan.control.journal.NodeDirectory;
 import dev.portolan.control.peer.MessageKind;
 import dev.portolan.control.peer.PeerIdentity;
 import dev.portolan.control.peer.PeerTransport;
 import dev.portolan.control.raft.OutboundMessage;
+import dev.portolan.control.raft.Raft;
 import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftMessageCodec;
-import dev.portolan.control.raft.Raft;
 import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.model.control.Leadership;
@@ -41,17 +41,21 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The embedded log engine. It wires together the {@link Raft} algorithm, the {@link RaftLoop} that drives it over the {@link Journal} and the peer transport, and the {@link ApplyLoop} that applies committed entries.
+ * The embedded log engine. It wires together the {@link Raft} algorithm, the {@link RaftLoop} that
+ * drives it over the {@link Journal} and the peer transport, and the {@link ApplyLoop} that applies
+ * committed entries.
  */
 public final class RaftCommandLog implements DurableLog, RaftAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(RaftCommandLog.class);
-    private static final MessageKind RAFT = new MessageKind(70, "raft", RaftMessageCodec.MAX_MESSAGE_BYTES, 0);
+    private static final MessageKind RAFT =
+            new MessageKind(70, "raft", RaftMessageCodec.MAX_MESSAGE_BYTES, 0);
 
     private static final MessageKind ADMIN = new MessageKind(71, "steer", 4 * 1024, 16 * 1024);
 
     /**
- * The timeout for local requests to the Raft loop, which responds immediately unless the disk stalls.
- */
+     * The timeout for local requests to the Raft loop, which responds immediately unless the disk
+     * stalls.
+     */
     private static final Duration LOOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeDirectory directory;
@@ -65,11 +69,12 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
     private final LeaderClient leaderClient;
     private final long startupCommitIndex;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final CompletableFuture<Function<byte[], byte[]>> adminHandler = new CompletableFuture<>();
+    private final CompletableFuture<Function<byte[], byte[]>> adminHandler =
+            new CompletableFuture<>();
 
     /**
- * Saves snapshots off the Raft and apply threads, because the time needed grows with the state.
- */
+     * Saves snapshots off the Raft and apply threads, because the time needed grows with the state.
+     */
     private final ExecutorService snapshotExecutor =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("raft-snapshot").factory());
@@ -84,10 +89,16 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
         this.transport = transport;
         this.stateMachine = stateMachine;
         this.fatalHandler = fatalHandler;
-        RaftMembership initialMembership = options.join() ? RaftMembership.NONE : RaftMembership.initial(options.peers());
+        RaftMembership initialMembership =
+                options.join() ? RaftMembership.NONE : RaftMembership.initial(options.peers());
         this.applyLoop =
                 new ApplyLoop(
-                        stateMachine, applied, initialMembership, this::saveSnapshot, () -> enqueue(new RaftLoopEvent.WakeUp()), fatalHandler);
+                        stateMachine,
+                        applied,
+                        initialMembership,
+                        this::saveSnapshot,
+                        () -> enqueue(new RaftLoopEvent.WakeUp()),
+                        fatalHandler);
         directory.journal().snapshot().ifPresent(applyLoop::restoreAtStartup);
         long start = System.nanoTime();
         Raft raft =
@@ -117,21 +128,29 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
         LeaderEndpoint localLeader = new LocalRaftLeader(loop);
         LeaderEndpoint remoteLeader = new RemoteLeader(transport, this::remoteLeaderName);
         this.leaderClient =
-                new LeaderClient(() -> loop.isLeader() ? localLeader : remoteLeader, applied, loop::isClosed);
+                new LeaderClient(
+                        () -> loop.isLeader() ? localLeader : remoteLeader,
+                        applied,
+                        loop::isClosed);
         RemoteLeader.serve(transport, localLeader, timeout);
         RemoteStateMachines.serve(transport, stateMachine);
         Executor threads = task -> Thread.ofVirtual().name("steering").start(task);
         transport.handle(
-                ADMIN, request -> adminHandler.thenApplyAsync(handler -> handler.apply(request), threads));
+                ADMIN,
+                request -> adminHandler.thenApplyAsync(handler -> handler.apply(request), threads));
         transport.onPartialMessage(from -> loop.offer(new RaftLoopEvent.PartialMessage(from)));
-        transport.handleOneWay(RAFT, (from, bytes) -> loop.receive(from, RaftMessageCodec.CODEC.decode(bytes)));
+        transport.handleOneWay(
+                RAFT, (from, bytes) -> loop.receive(from, RaftMessageCodec.CODEC.decode(bytes)));
     }
 
     /**
- * Starts this node. On return the state machine has been restored from the latest snapshot, and leader election continues in the background.
- * @throws IllegalStateException if the directory is in use, is corrupt or belongs to another node or cluster, or if peers would reject this node's certificate
- * @throws UncheckedIOException if the directory or the port cannot be used
- */
+     * Starts this node. On return the state machine has been restored from the latest snapshot, and
+     * leader election continues in the background.
+     *
+     * @throws IllegalStateException if the directory is in use, is corrupt or belongs to another
+     *     node or cluster, or if peers would reject this node's certificate
+     * @throws UncheckedIOException if the directory or the port cannot be used
+     */
     public static RaftCommandLog start(
             RaftOptions options, StateMachine stateMachine, FatalHandler fatalHandler) {
         CloseableStack resources = new CloseableStack();
@@ -146,7 +165,8 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
                                     fatalHandler));
             PeerTransport transport = resources.add(openTransport(options));
             stateMachine.setPeers(new RemoteStateMachines(transport, options.self()));
-            RaftCommandLog log = new RaftCommandLog(options, directory, transport, stateMachine, fatalHandler);
+            RaftCommandLog log =
+                    new RaftCommandLog(options, directory, transport, stateMachine, fatalHandler);
             log.applyLoop.start();
             log.loop.start();
             transport.start();
@@ -247,7 +267,8 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(Reason.AMBIGUOUS, "interrupted while waiting for the leader's response", e);
+            throw new StoreException(
+                    Reason.AMBIGUOUS, "interrupted while waiting for the leader's response", e);
         }
     }
 
@@ -257,9 +278,11 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
     }
 
     /**
- * Waits for a result from the Raft loop, and maps timeouts and lost leadership to {@link StoreException}.
- */
-    private static <T> T await(CompletableFuture<T> response, Duration timeout, Reason timeoutReason) {
+     * Waits for a result from the Raft loop, and maps timeouts and lost leadership to {@link
+     * StoreException}.
+     */
+    private static <T> T await(
+            CompletableFuture<T> response, Duration timeout, Reason timeoutReason) {
         try {
             return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
@@ -269,10 +292,12 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
             }
             throw cause;
         } catch (TimeoutException e) {
-            throw new StoreException(timeoutReason, "timed out waiting for Raft to complete the request", e);
+            throw new StoreException(
+                    timeoutReason, "timed out waiting for Raft to complete the request", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(timeoutReason, "interrupted while waiting for Raft to complete the request", e);
+            throw new StoreException(
+                    timeoutReason, "interrupted while waiting for Raft to complete the request", e);
         }
     }
 
@@ -294,9 +319,7 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
         }
     }
 
-    /**
- * Makes a snapshot durable in the background, then has the Raft loop compact the journal.
- */
+    /** Makes a snapshot durable in the background, then has the Raft loop compact the journal. */
     private void saveSnapshot(RaftSnapshot snapshot) {
         snapshotExecutor.execute(() -> {
             try {
@@ -319,14 +342,13 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
         return loop.isLeader() ? null : loop.leader();
     }
 
-    /**
- * Connects the Raft loop to the peer transport.
- */
+    /** Connects the Raft loop to the peer transport. */
     private record TransportAdapter(PeerTransport transport, RaftOptions options)
             implements RaftLoop.Transport {
         @Override
         public void send(OutboundMessage outbound) {
-            transport.sendOneWay(outbound.to(), RAFT, RaftMessageCodec.CODEC.encode(outbound.message()));
+            transport.sendOneWay(
+                    outbound.to(), RAFT, RaftMessageCodec.CODEC.encode(outbound.message()));
         }
 
         @Override

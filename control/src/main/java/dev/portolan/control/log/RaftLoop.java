@@ -6,12 +6,12 @@ import dev.portolan.control.membership.SlowDiskPolicy;
 import dev.portolan.control.raft.HeartbeatResponder;
 import dev.portolan.control.raft.LogEntry;
 import dev.portolan.control.raft.OutboundMessage;
+import dev.portolan.control.raft.Raft;
 import dev.portolan.control.raft.RaftMember;
 import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftMessage;
 import dev.portolan.control.raft.RaftMessage.Excluded.Reason;
 import dev.portolan.control.raft.ReadyMessages;
-import dev.portolan.control.raft.Raft;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.Term;
@@ -31,49 +31,42 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The event loop that owns {@link Raft} and the journal. Each iteration feeds the queued events to Raft, sends its messages, syncs the journal, sends the acknowledgements that had to wait for the sync, and passes committed entries to the apply thread.
- * 
+ * The event loop that owns {@link Raft} and the journal. Each iteration feeds the queued events to
+ * Raft, sends its messages, syncs the journal, sends the acknowledgements that had to wait for the
+ * sync, and passes committed entries to the apply thread.
+ *
  * <p>Proposals that arrive during an fsync share the next one (group commit).
  */
 final class RaftLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLoop.class);
 
     /**
- * When the queue is full, peer messages are dropped, which Raft tolerates, and client requests are rejected.
- */
+     * When the queue is full, peer messages are dropped, which Raft tolerates, and client requests
+     * are rejected.
+     */
     private static final int QUEUE_CAPACITY = 16_384;
 
     private static final int MAX_BATCH_EVENTS = 1_024;
 
-    /**
- * The size of one batch of committed entries passed to the apply thread.
- */
+    /** The size of one batch of committed entries passed to the apply thread. */
     private static final int APPLY_BATCH_BYTES = 1024 * 1024;
 
     private static final long WAIT_TIMEOUT_MILLIS = 10_000;
 
-    /**
- * The interval at which a leader checks whether its disk is too slow.
- */
+    /** The interval at which a leader checks whether its disk is too slow. */
     private static final long DISK_CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
     /**
- * The interval between warnings that there is no leader, and the delay before the first one.
- */
+     * The interval between warnings that there is no leader, and the delay before the first one.
+     */
     private static final long WARNING_INTERVAL_NANOS = 5_000_000_000L;
 
-    /**
- * The loop's access to the network.
- */
+    /** The loop's access to the network. */
     interface Transport {
-        /**
- * Sends a message, best effort. Must not block.
- */
+        /** Sends a message, best effort. Must not block. */
         void send(OutboundMessage outbound);
 
-        /**
- * Replaces the set of peers after a membership change.
- */
+        /** Replaces the set of peers after a membership change. */
         void updatePeers(Collection<NodeAddress> peers);
     }
 
@@ -91,21 +84,18 @@ final class RaftLoop implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "raft");
     private volatile boolean closed;
 
-    /**
- * The known leader. Written only by the Raft thread.
- */
+    /** The known leader. Written only by the Raft thread. */
     private volatile @Nullable NodeName leader;
 
     /**
- * Responds to heartbeats on network threads. The Raft thread clears it before sending any message that contradicts it.
- */
+     * Responds to heartbeats on network threads. The Raft thread clears it before sending any
+     * message that contradicts it.
+     */
     private volatile @Nullable HeartbeatResponder responder;
 
     private volatile @Nullable LastHeartbeat lastHeartbeat;
 
-    /**
- * The latest heartbeat that bypassed the loop, with its time on the loop's clock.
- */
+    /** The latest heartbeat that bypassed the loop, with its time on the loop's clock. */
     private record LastHeartbeat(HeartbeatResponder responder, long atNanos) {}
 
     // The fields below are confined to the Raft thread.
@@ -115,23 +105,20 @@ final class RaftLoop implements AutoCloseable {
     private long knownMembershipIndex = -1;
     private boolean installing;
 
-    /**
- * A moving average of the journal's fsync time.
- */
+    /** A moving average of the journal's fsync time. */
     private long syncLatencyNanos;
 
     private long lastDiskCheckAt;
     private long lastWarningAt;
 
-    /**
- * The index that this node must apply before it publishes its leadership.
- */
+    /** The index that this node must apply before it publishes its leadership. */
     private long leaderReadyIndex;
 
     /**
- * Creates the loop without starting it.
- * @param clock supplies nanoseconds since the node started
- */
+     * Creates the loop without starting it.
+     *
+     * @param clock supplies nanoseconds since the node started
+     */
     RaftLoop(
             NodeName self,
             Raft raft,
@@ -162,11 +149,13 @@ final class RaftLoop implements AutoCloseable {
     }
 
     /**
- * Queues a peer's message, or drops it if the queue is full. A plain heartbeat is answered directly on the calling thread.
- */
+     * Queues a peer's message, or drops it if the queue is full. A plain heartbeat is answered
+     * directly on the calling thread.
+     */
     void receive(NodeName from, RaftMessage message) {
         HeartbeatResponder current = responder;
-        Optional<RaftMessage> response = current == null ? Optional.empty() : current.respond(from, message);
+        Optional<RaftMessage> response =
+                current == null ? Optional.empty() : current.respond(from, message);
         if (current != null && response.isPresent()) {
             lastHeartbeat = new LastHeartbeat(current, clock.getAsLong());
             transport.send(new OutboundMessage(from, response.get()));
@@ -176,15 +165,13 @@ final class RaftLoop implements AutoCloseable {
     }
 
     /**
- * Queues an event without blocking. Returns false if the queue is full or the loop is closed.
- */
+     * Queues an event without blocking. Returns false if the queue is full or the loop is closed.
+     */
     boolean offer(RaftLoopEvent event) {
         return !closed && events.offer(event);
     }
 
-    /**
- * Queues an event that must not be dropped, blocking while the queue is full.
- */
+    /** Queues an event that must not be dropped, blocking while the queue is full. */
     void put(RaftLoopEvent event) {
         try {
             while (!closed && !events.offer(event, WAIT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -207,9 +194,7 @@ final class RaftLoop implements AutoCloseable {
         return closed;
     }
 
-    /**
- * Stops the thread and waits for it. Uncommitted proposals and unconfirmed reads fail.
- */
+    /** Stops the thread and waits for it. Uncommitted proposals and unconfirmed reads fail. */
     @Override
     public void close() {
         closed = true;
@@ -238,7 +223,10 @@ final class RaftLoop implements AutoCloseable {
                 long now = clock.getAsLong();
                 LastHeartbeat heartbeat = lastHeartbeat;
                 if (heartbeat != null) {
-                    raft.onHeartbeatAnswered(heartbeat.responder().leader(), heartbeat.responder().term(), heartbeat.atNanos());
+                    raft.onHeartbeatAnswered(
+                            heartbeat.responder().leader(),
+                            heartbeat.responder().term(),
+                            heartbeat.atNanos());
                 }
                 batch.forEach(event -> handle(event, now));
                 batch.clear();
@@ -257,12 +245,14 @@ final class RaftLoop implements AutoCloseable {
 
     private void handle(RaftLoopEvent event, long now) {
         switch (event) {
-            case RaftLoopEvent.MessageReceived received -> raft.step(received.from(), received.message(), now);
+            case RaftLoopEvent.MessageReceived received ->
+                    raft.step(received.from(), received.message(), now);
             case RaftLoopEvent.PartialMessage partial -> raft.onPartialMessage(partial.from(), now);
             case RaftLoopEvent.Propose proposal -> requests.propose(proposal);
             case RaftLoopEvent.ReadIndex read -> requests.readIndex(read.index(), now);
             case RaftLoopEvent.ChangeMembership change -> changeMembership(change, now);
-            case RaftLoopEvent.TransferLeadership transfer -> transfer.started().complete(raft.transferLeadership(transfer.to(), now));
+            case RaftLoopEvent.TransferLeadership transfer ->
+                    transfer.started().complete(raft.transferLeadership(transfer.to(), now));
             case RaftLoopEvent.GetStatus request -> request.status().complete(raft.status(now));
             case RaftLoopEvent.SnapshotInstalled installed -> {
                 installing = false;
@@ -288,8 +278,9 @@ final class RaftLoop implements AutoCloseable {
     }
 
     /**
- * Advances Raft, sends and syncs until the journal has no unsynced entries, then publishes the results.
- */
+     * Advances Raft, sends and syncs until the journal has no unsynced entries, then publishes the
+     * results.
+     */
     private void processReady() {
         boolean synced = true;
         while (synced) {
@@ -320,10 +311,12 @@ final class RaftLoop implements AutoCloseable {
         raft.onLogSynced();
         if (now >= lastDiskCheckAt + DISK_CHECK_INTERVAL_NANOS) {
             lastDiskCheckAt = now;
-            SlowDiskPolicy.chooseTransferee(raft.status(now), Duration.ofNanos(syncLatencyNanos), electionTimeout)
+            SlowDiskPolicy.chooseTransferee(
+                            raft.status(now), Duration.ofNanos(syncLatencyNanos), electionTimeout)
                     .ifPresent(transferee -> {
                         LOG.warn(
-                                "node={} leader={} cause=\"transferring leadership: fsync takes {} ms on this node\"",
+                                "node={} leader={} cause=\"transferring leadership: fsync takes {}"
+                                        + " ms on this node\"",
                                 self,
                                 transferee,
                                 TimeUnit.NANOSECONDS.toMillis(syncLatencyNanos));
@@ -333,9 +326,7 @@ final class RaftLoop implements AutoCloseable {
         return true;
     }
 
-    /**
- * Publishes changes of term, leader and membership.
- */
+    /** Publishes changes of term, leader and membership. */
     private void publishState() {
         if (raft.term() != term || !raft.isEstablishedLeader()) {
             leadership.set(Optional.empty());
@@ -363,9 +354,7 @@ final class RaftLoop implements AutoCloseable {
         }
     }
 
-    /**
- * Logs, rate-limited, which voters did not respond to the last campaign.
- */
+    /** Logs, rate-limited, which voters did not respond to the last campaign. */
     private void warnIfLeaderless() {
         long now = clock.getAsLong();
         if (raft.unresponsiveVoters().isEmpty() || now < lastWarningAt + WARNING_INTERVAL_NANOS) {
@@ -394,7 +383,9 @@ final class RaftLoop implements AutoCloseable {
             List<LogEntry> entries = journal.read(dispatchedIndex + 1, APPLY_BATCH_BYTES);
             long uncommittedCount = entries.getLast().index() - raft.commitIndex();
             List<LogEntry> committed =
-                    uncommittedCount <= 0 ? entries : entries.subList(0, entries.size() - (int) uncommittedCount);
+                    uncommittedCount <= 0
+                            ? entries
+                            : entries.subList(0, entries.size() - (int) uncommittedCount);
             applyLoop.apply(committed);
             dispatchedIndex = committed.getLast().index();
         }
@@ -406,7 +397,11 @@ final class RaftLoop implements AutoCloseable {
                 switch (reason) {
                     case REMOVED -> "this node was removed from the control cluster";
                     case DISK_MISMATCH ->
-                            "the control cluster knows node " + self + " by another disk ID, so the entries it acknowledged are lost. Remove it from the cluster, empty its data directory, add it again and start it with --join";
+                            "the control cluster knows node "
+                                    + self
+                                    + " by another disk ID, so the entries it acknowledged are"
+                                    + " lost. Remove it from the cluster, empty its data directory,"
+                                    + " add it again and start it with --join";
                 },
                 new IllegalStateException("excluded: " + reason));
     }

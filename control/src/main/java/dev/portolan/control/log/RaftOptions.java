@@ -12,8 +12,10 @@ import java.util.Optional;
 
 /**
  * The settings of one node of the embedded Raft engine.
+ *
  * @param cluster the control cluster's name; nodes of other clusters are rejected
- * @param peers the initial members including this node or, when joining, the nodes expected to contact it. A membership in the log takes precedence
+ * @param peers the initial members including this node or, when joining, the nodes expected to
+ *     contact it. A membership in the log takes precedence
  * @param join true to wait to be added to an existing cluster instead of bootstrapping one
  * @param directory the node's data directory
  * @param credentials the peer TLS credentials; without them the node runs alone and opens no port
@@ -34,9 +36,7 @@ public record RaftOptions(
         PeerSettings.validate(self, peers, peers.size() > 1 || join, credentials);
     }
 
-    /**
- * Returns the address to dial for a peer.
- */
+    /** Returns the address to dial for a peer. */
     NodeAddress resolve(NodeAddress advertised) {
         return addressOverrides.stream()
                 .filter(peer -> peer.node().equals(advertised.node()))

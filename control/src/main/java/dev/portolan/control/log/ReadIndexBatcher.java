@@ -6,7 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A batcher for ReadIndex requests. While one round of leadership confirmation is in flight, new requests share the next round. They cannot use the current one, whose index may miss a recently acknowledged write. Thread-safe.
+ * A batcher for ReadIndex requests. While one round of leadership confirmation is in flight, new
+ * requests share the next round. They cannot use the current one, whose index may miss a recently
+ * acknowledged write. Thread-safe.
  */
 public final class ReadIndexBatcher {
     private final Supplier<CompletableFuture<Long>> startRound;
@@ -15,16 +17,15 @@ public final class ReadIndexBatcher {
     private @Nullable CompletableFuture<Long> nextRound;
 
     /**
- * Creates a batcher.
- * @param startRound starts a round, which must complete in bounded time
- */
+     * Creates a batcher.
+     *
+     * @param startRound starts a round, which must complete in bounded time
+     */
     public ReadIndexBatcher(Supplier<CompletableFuture<Long>> startRound) {
         this.startRound = startRound;
     }
 
-    /**
- * Returns the result of a round that starts no earlier than this call.
- */
+    /** Returns the result of a round that starts no earlier than this call. */
     public CompletableFuture<Long> readIndex() {
         CompletableFuture<Long> result;
         synchronized (this) {
@@ -43,7 +44,8 @@ public final class ReadIndexBatcher {
 
     private void start(CompletableFuture<Long> result) {
         var _ =
-                startRound.get()
+                startRound
+                        .get()
                         .whenComplete((index, error) -> {
                             startNext();
                             if (error == null) {

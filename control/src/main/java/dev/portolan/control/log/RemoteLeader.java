@@ -13,9 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * The {@link LeaderEndpoint} that forwards requests to another node over the peer transport.
- */
+/** The {@link LeaderEndpoint} that forwards requests to another node over the peer transport. */
 public final class RemoteLeader implements LeaderEndpoint {
     private static final int OK = 0;
     private static final int NOT_LEADER = 1;
@@ -23,7 +21,8 @@ public final class RemoteLeader implements LeaderEndpoint {
     private static final int RESPONSE_BYTES = 1 + Long.BYTES;
     private static final MessageKind PROPOSE =
             new MessageKind(64, "propose", CommandLog.MAX_COMMAND_BYTES, RESPONSE_BYTES);
-    private static final MessageKind READ_INDEX = new MessageKind(65, "read index", 0, RESPONSE_BYTES);
+    private static final MessageKind READ_INDEX =
+            new MessageKind(65, "read index", 0, RESPONSE_BYTES);
     private static final WireCodec<Response> RESPONSE_CODEC =
             new WireCodec<>("leader's answer", Response::write, Response::read);
 
@@ -31,20 +30,21 @@ public final class RemoteLeader implements LeaderEndpoint {
     private final Supplier<@Nullable NodeName> leader;
 
     /**
- * Creates the endpoint.
- * @param leader supplies the known leader, or null if there is none or it is this node
- */
+     * Creates the endpoint.
+     *
+     * @param leader supplies the known leader, or null if there is none or it is this node
+     */
     public RemoteLeader(PeerTransport transport, Supplier<@Nullable NodeName> leader) {
         this.transport = transport;
         this.leader = leader;
     }
 
-    /**
- * Registers the handlers for requests that peers forward to this node.
- */
-    public static void serve(PeerTransport transport, LeaderEndpoint localLeader, Duration timeout) {
+    /** Registers the handlers for requests that peers forward to this node. */
+    public static void serve(
+            PeerTransport transport, LeaderEndpoint localLeader, Duration timeout) {
         transport.handle(PROPOSE, command -> encodeResponse(localLeader.propose(command, timeout)));
-        transport.handle(READ_INDEX, emptyRequest -> encodeResponse(localLeader.readIndex(timeout)));
+        transport.handle(
+                READ_INDEX, emptyRequest -> encodeResponse(localLeader.readIndex(timeout)));
     }
 
     @Override
@@ -76,7 +76,8 @@ public final class RemoteLeader implements LeaderEndpoint {
             if (index != null) {
                 return new Response(OK, index);
             }
-            boolean hadNoEffect = error != null && LeaderEndpoint.unwrap(error) instanceof NotLeaderException;
+            boolean hadNoEffect =
+                    error != null && LeaderEndpoint.unwrap(error) instanceof NotLeaderException;
             return new Response(hadNoEffect ? NOT_LEADER : OUTCOME_UNKNOWN, 0);
         }
 

@@ -14,11 +14,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * The implementation of {@link StateMachinePeers} on the peer transport.
- */
+/** The implementation of {@link StateMachinePeers} on the peer transport. */
 public final class RemoteStateMachines implements StateMachinePeers {
-    private static final MessageKind QUERY = new MessageKind(66, "state query", 1024, 2 * 1024 * 1024);
+    private static final MessageKind QUERY =
+            new MessageKind(66, "state query", 1024, 2 * 1024 * 1024);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final PeerTransport transport;
@@ -30,13 +29,16 @@ public final class RemoteStateMachines implements StateMachinePeers {
     }
 
     /**
- * Registers the handler for peers' queries. Each query runs on a virtual thread, because it may read from disk.
- */
+     * Registers the handler for peers' queries. Each query runs on a virtual thread, because it may
+     * read from disk.
+     */
     public static void serve(PeerTransport transport, StateMachine stateMachine) {
         Executor threads = task -> Thread.ofVirtual().name("state-answers").start(task);
         transport.handle(
                 QUERY,
-                request -> CompletableFuture.supplyAsync(() -> stateMachine.handleQuery(request), threads));
+                request ->
+                        CompletableFuture.supplyAsync(
+                                () -> stateMachine.handleQuery(request), threads));
     }
 
     @Override

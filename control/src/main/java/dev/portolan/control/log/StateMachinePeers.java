@@ -5,12 +5,12 @@ import dev.portolan.model.control.NodeName;
 import java.util.List;
 
 /**
- * A side channel from this node's state machine to those of its peers, for example to fetch snapshot data. It bypasses consensus, so a response reflects only that peer's local data. Calls block with a timeout. Thread-safe.
+ * A side channel from this node's state machine to those of its peers, for example to fetch
+ * snapshot data. It bypasses consensus, so a response reflects only that peer's local data. Calls
+ * block with a timeout. Thread-safe.
  */
 public interface StateMachinePeers {
-    /**
- * No peers, for a single node or a state machine without a network.
- */
+    /** No peers, for a single node or a state machine without a network. */
     StateMachinePeers NONE =
             new StateMachinePeers() {
                 @Override
@@ -27,10 +27,12 @@ public interface StateMachinePeers {
     List<NodeName> nodes();
 
     /**
- * Calls {@link StateMachine#handleQuery} on another node.
- * @param request at most 1 KiB
- * @return the response, at most 2 MiB
- * @throws dev.portolan.model.resource.StoreException {@code UNAVAILABLE} if the node does not respond in time
- */
+     * Calls {@link StateMachine#handleQuery} on another node.
+     *
+     * @param request at most 1 KiB
+     * @return the response, at most 2 MiB
+     * @throws dev.portolan.model.resource.StoreException {@code UNAVAILABLE} if the node does not
+     *     respond in time
+     */
     byte[] query(NodeName node, byte[] request);
 }

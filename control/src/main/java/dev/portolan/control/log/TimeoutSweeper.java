@@ -9,7 +9,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * A shared thread that times out waiting calls every 20 ms. A timed wait on a virtual thread has another thread set and cancel a timer, which costs about a tenth of a read. The sweeper avoids that cost. Thread-safe.
+ * A shared thread that times out waiting calls every 20 ms. A timed wait on a virtual thread has
+ * another thread set and cancel a timer, which costs about a tenth of a read. The sweeper avoids
+ * that cost. Thread-safe.
  */
 final class TimeoutSweeper {
     private static final long SWEEP_INTERVAL_NANOS = 20_000_000;
@@ -28,19 +30,18 @@ final class TimeoutSweeper {
         }
     }
 
-    /**
- * Starts the thread, which exits once {@code closed} is true and no waiters remain.
- */
+    /** Starts the thread, which exits once {@code closed} is true and no waiters remain. */
     TimeoutSweeper(BooleanSupplier closed) {
         this.closed = closed;
         Thread.ofPlatform().daemon().name("expiry").start(this::run);
     }
 
     /**
- * Waits for a future until the deadline, or up to 20 ms longer.
- * @param future must not be shared, because a timeout completes it exceptionally
- * @throws TimeoutException if the deadline passes first
- */
+     * Waits for a future until the deadline, or up to 20 ms longer.
+     *
+     * @param future must not be shared, because a timeout completes it exceptionally
+     * @throws TimeoutException if the deadline passes first
+     */
     <T> T await(CompletableFuture<T> future, CallDeadline deadline)
             throws InterruptedException, ExecutionException, TimeoutException {
         if (future.isDone()) {

@@ -11,9 +11,7 @@ import dev.portolan.model.control.NodeName;
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * The conversion from a node's Raft status to the view that {@code portolan nodes} shows.
- */
+/** The conversion from a node's Raft status to the view that {@code portolan nodes} shows. */
 public final class ClusterViews {
     private ClusterViews() {}
 

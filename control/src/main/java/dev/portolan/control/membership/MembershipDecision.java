@@ -2,14 +2,13 @@ package dev.portolan.control.membership;
 
 import dev.portolan.model.control.ControlCluster.Refused;
 
-/**
- * The result of a check by {@link MembershipRules}.
- */
+/** The result of a check by {@link MembershipRules}. */
 public sealed interface MembershipDecision<T> {
     /**
- * The change is safe.
- * @param value the new membership, or the target of the leadership transfer
- */
+     * The change is safe.
+     *
+     * @param value the new membership, or the target of the leadership transfer
+     */
     record Allowed<T>(T value) implements MembershipDecision<T> {}
 
     record Denied<T>(Refused refusal) implements MembershipDecision<T> {}

@@ -8,16 +8,13 @@ import dev.portolan.model.control.NodeName;
 
 import java.util.Optional;
 
-/**
- * An administrative request that a control node forwards to the leader, with its wire encoding.
- */
+/** An administrative request that a control node forwards to the leader, with its wire encoding. */
 public sealed interface MembershipRequest {
     WireCodec<MembershipRequest> CODEC =
-            new WireCodec<>("membership request", MembershipRequest::write, MembershipRequest::read);
+            new WireCodec<>(
+                    "membership request", MembershipRequest::write, MembershipRequest::read);
 
-    /**
- * Returns the node that the request names, if any.
- */
+    /** Returns the node that the request names, if any. */
     default Optional<NodeName> target() {
         return switch (this) {
             case ListNodes listNodes -> Optional.empty();

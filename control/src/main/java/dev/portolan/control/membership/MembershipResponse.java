@@ -19,19 +19,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The response to a {@link MembershipRequest}, with its wire encoding.
- */
+/** The response to a {@link MembershipRequest}, with its wire encoding. */
 public sealed interface MembershipResponse {
-    WireCodec<MembershipResponse> CODEC = new WireCodec<>("membership response", MembershipResponse::write, MembershipResponse::read);
+    WireCodec<MembershipResponse> CODEC =
+            new WireCodec<>(
+                    "membership response", MembershipResponse::write, MembershipResponse::read);
 
     record NodeList(View view) implements MembershipResponse {}
 
     record ChangeResult(Outcome outcome) implements MembershipResponse {}
 
-    /**
- * The receiver is not the leader, and the request had no effect.
- */
+    /** The receiver is not the leader, and the request had no effect. */
     record NotLeader() implements MembershipResponse {}
 
     private static void write(WireWriter out, MembershipResponse response) {
@@ -72,7 +70,9 @@ public sealed interface MembershipResponse {
                 yield new NodeList(new View(seenBy, nodes));
             }
             case 2 -> new ChangeResult(new Done(new NodeName(in.readString())));
-            case 3 -> new ChangeResult(new Refused(in.readEnum(Refused.Reason.values()), in.readString()));
+            case 3 ->
+                    new ChangeResult(
+                            new Refused(in.readEnum(Refused.Reason.values()), in.readString()));
             case 4 -> new NotLeader();
             default -> throw in.malformed("unknown response type " + tag);
         };

@@ -12,12 +12,11 @@ import java.util.stream.Collectors;
 
 /**
  * The liveness and replication lag of the control nodes, as the leader sees them.
+ *
  * @param electionTimeout the time without contact after which a node counts as inactive
  */
 record QuorumHealth(RaftStatus status, Duration electionTimeout) {
-    /**
- * A busy leader is always ahead. A follower within this many entries catches up quickly.
- */
+    /** A busy leader is always ahead. A follower within this many entries catches up quickly. */
     private static final long MAX_READY_LAG_ENTRIES = 10_000;
 
     QuorumHealth {
@@ -28,16 +27,16 @@ record QuorumHealth(RaftStatus status, Duration electionTimeout) {
     }
 
     /**
- * Returns true if the node responded recently. It must also have acknowledged an entry, because a new leader starts out treating every node as just contacted.
- */
+     * Returns true if the node responded recently. It must also have acknowledged an entry, because
+     * a new leader starts out treating every node as just contacted.
+     */
     boolean isActive(RaftMember member) {
         Progress progress = progress(member);
-        return progress.matchIndex() > 0 && progress.sinceContactNanos() < electionTimeout.toNanos();
+        return progress.matchIndex() > 0
+                && progress.sinceContactNanos() < electionTimeout.toNanos();
     }
 
-    /**
- * Returns true if the node is active and close enough to acknowledge a new entry promptly.
- */
+    /** Returns true if the node is active and close enough to acknowledge a new entry promptly. */
     boolean isReady(RaftMember member) {
         return isActive(member) && lag(member) <= MAX_READY_LAG_ENTRIES;
     }
@@ -50,9 +49,7 @@ record QuorumHealth(RaftStatus status, Duration electionTimeout) {
         return membership.voters().stream().filter(condition).count() >= membership.quorumSize();
     }
 
-    /**
- * Returns a text such as {@code b is 120000 entries behind, c has been silent for 12 s}.
- */
+    /** Returns a text such as {@code b is 120000 entries behind, c has been silent for 12 s}. */
     String describeUnready(List<RaftMember> membership) {
         return membership.stream()
                 .filter(member -> !isReady(member))
@@ -78,7 +75,8 @@ record QuorumHealth(RaftStatus status, Duration electionTimeout) {
         }
         Progress progress = status.progress().get(member.id());
         if (progress == null) {
-            throw new IllegalArgumentException("the leader tracks no progress for node " + member.id());
+            throw new IllegalArgumentException(
+                    "the leader tracks no progress for node " + member.id());
         }
         return progress;
     }

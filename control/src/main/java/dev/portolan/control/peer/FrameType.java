@@ -2,23 +2,18 @@ package dev.portolan.control.peer;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The frame types of the peer protocol, with their wire codes.
- */
+/** The frame types of the peer protocol, with their wire codes. */
 enum FrameType {
     REQUEST(1),
     REPLY(2),
-    /**
- * The request was valid but its handler failed. The payload holds the reason.
- */
+    /** The request was valid but its handler failed. The payload holds the reason. */
     FAILURE(3),
     /**
- * The sender received a malformed frame and is closing the connection. The payload holds the reason.
- */
+     * The sender received a malformed frame and is closing the connection. The payload holds the
+     * reason.
+     */
     PROTOCOL_ERROR(4),
-    /**
- * A message that has no reply.
- */
+    /** A message that has no reply. */
     ONE_WAY(5);
 
     private final int code;

@@ -11,6 +11,7 @@ import java.util.List;
 
 /**
  * A control node's credentials for mutual TLS.
+ *
  * @param chain the node's certificate (see {@link PeerIdentity}), followed by any intermediates
  * @param key the certificate's private key
  * @param authorities the trusted certificate authorities
@@ -50,7 +51,8 @@ public record NodeCredentials(
                 return new NodeCredentials(
                         Pem.parseCertificates(chain.toString(), Files.readString(chain)),
                         Pem.parsePrivateKey(key.toString(), Files.readString(key)),
-                        Pem.parseCertificates(authorities.toString(), Files.readString(authorities)));
+                        Pem.parseCertificates(
+                                authorities.toString(), Files.readString(authorities)));
             } catch (IllegalArgumentException e) {
                 throw new IOException(e.getMessage(), e);
             }
@@ -61,9 +63,7 @@ public record NodeCredentials(
         return chain.getFirst();
     }
 
-    /**
- * Omits the private key, so that it cannot leak into a log.
- */
+    /** Omits the private key, so that it cannot leak into a log. */
     @Override
     public String toString() {
         return "NodeCredentials["

@@ -17,28 +17,28 @@ import java.util.function.Function;
 import javax.net.ssl.SSLSocket;
 
 /**
- * One connection to a peer, with a reader thread and a writer thread (see {@link PeerFrameSender}). The first error closes it permanently and fails all pending calls. After a malformed frame, the reason is sent to the peer before closing.
+ * One connection to a peer, with a reader thread and a writer thread (see {@link PeerFrameSender}).
+ * The first error closes it permanently and fails all pending calls. After a malformed frame, the
+ * reason is sent to the peer before closing.
  */
 final class PeerConnection {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    /**
- * The time the peer gets to read a protocol error before the socket closes.
- */
+    /** The time the peer gets to read a protocol error before the socket closes. */
     private static final int LINGER_MILLIS = 500;
 
     private static final int LINGER_BYTES = 1024 * 1024;
 
     /**
- * The two layers of an open connection.
- * @param socket the TCP socket. Closing it unblocks all I/O immediately, whereas closing the TLS socket first writes close_notify to a peer that may have stopped reading
- */
+     * The two layers of an open connection.
+     *
+     * @param socket the TCP socket. Closing it unblocks all I/O immediately, whereas closing the
+     *     TLS socket first writes close_notify to a peer that may have stopped reading
+     */
     record Sockets(Socket socket, SSLSocket tlsSocket) {}
 
-    /**
- * Establishes the connection. Runs on the writer thread.
- */
+    /** Establishes the connection. Runs on the writer thread. */
     interface Connector {
         Sockets open() throws IOException;
     }
@@ -49,18 +49,14 @@ final class PeerConnection {
     private final PeerFlowControl flow;
     private final PeerFrameSender sender;
 
-    /**
- * The byte count for flow control. Only the count of an inbound connection is reported.
- */
+    /** The byte count for flow control. Only the count of an inbound connection is reported. */
     private final AtomicLong receivedBytes;
 
     private final PendingCalls pending = new PendingCalls();
     // guarded by this
     private boolean opening;
 
-    /**
- * The reason why connecting failed. Written before {@link #closed}.
- */
+    /** The reason why connecting failed. Written before {@link #closed}. */
     private volatile String connectFailure = "the connection was closed before it was open";
 
     private volatile boolean closed;
@@ -68,7 +64,11 @@ final class PeerConnection {
     private volatile @Nullable Thread writer;
 
     private PeerConnection(
-            NodeName node, PeerMessageHandlers handlers, PeerFlowControl flow, PeerFrameSender sender, AtomicLong receivedBytes) {
+            NodeName node,
+            PeerMessageHandlers handlers,
+            PeerFlowControl flow,
+            PeerFrameSender sender,
+            AtomicLong receivedBytes) {
         this.node = node;
         this.peerLabel = "node " + node;
         this.handlers = handlers;
@@ -77,19 +77,19 @@ final class PeerConnection {
         this.receivedBytes = receivedBytes;
     }
 
-    /**
- * Creates a connection that this node dials.
- */
-    static PeerConnection outbound(NodeName node, PeerMessageHandlers handlers, PeerFlowControl flow) {
+    /** Creates a connection that this node dials. */
+    static PeerConnection outbound(
+            NodeName node, PeerMessageHandlers handlers, PeerFlowControl flow) {
         flow.resetOutbound();
-        return new PeerConnection(node, handlers, flow, new PeerFrameSender(flow), new AtomicLong());
+        return new PeerConnection(
+                node, handlers, flow, new PeerFrameSender(flow), new AtomicLong());
     }
 
-    /**
- * Creates a connection that this node has accepted.
- */
-    static PeerConnection inbound(NodeName node, PeerMessageHandlers handlers, PeerFlowControl flow) {
-        return new PeerConnection(node, handlers, flow, new PeerFrameSender(null), flow.resetInbound());
+    /** Creates a connection that this node has accepted. */
+    static PeerConnection inbound(
+            NodeName node, PeerMessageHandlers handlers, PeerFlowControl flow) {
+        return new PeerConnection(
+                node, handlers, flow, new PeerFrameSender(null), flow.resetInbound());
     }
 
     synchronized void openOnce(Connector connector) {
@@ -99,9 +99,7 @@ final class PeerConnection {
         }
     }
 
-    /**
- * Returns the peer's name.
- */
+    /** Returns the peer's name. */
     NodeName node() {
         return node;
     }
@@ -114,13 +112,20 @@ final class PeerConnection {
         if (payload.length > kind.maxRequestBytes()) {
             return CompletableFuture.failedFuture(
                     new PeerTransport.NotSentException(
-                            kind.name() + " request of " + payload.length + " bytes exceeds the limit of " + kind.maxRequestBytes()));
+                            kind.name()
+                                    + " request of "
+                                    + payload.length
+                                    + " bytes exceeds the limit of "
+                                    + kind.maxRequestBytes()));
         }
         PendingCalls.Call<T> call = pending.register(kind, decoder);
         if (!closed && !send(PeerFrame.of(FrameType.REQUEST, kind.code(), call.id(), payload))) {
             call.fail(
                     new PeerTransport.NotSentException(
-                            "more than " + PeerFrameSender.QUEUE_CAPACITY + " messages are queued for " + peerLabel));
+                            "more than "
+                                    + PeerFrameSender.QUEUE_CAPACITY
+                                    + " messages are queued for "
+                                    + peerLabel));
         }
         if (closed) {
             call.fail(closedException());
@@ -128,18 +133,20 @@ final class PeerConnection {
         return call.reply();
     }
 
-    /**
- * Sends a one-way message, or drops it if the queue is full.
- */
+    /** Sends a one-way message, or drops it if the queue is full. */
     void sendOneWay(MessageKind kind, byte[] payload) {
-        if (!closed && !send(PeerFrame.of(FrameType.ONE_WAY, kind.code(), flow.receivedBytes(), payload))) {
+        if (!closed
+                && !send(
+                        PeerFrame.of(
+                                FrameType.ONE_WAY, kind.code(), flow.receivedBytes(), payload))) {
             LOG.debug("peer={} dropped={}", peerLabel, kind.name());
         }
     }
 
     /**
- * Returns false if the queue is full. A write error closes the connection and loses the frame, but returns true.
- */
+     * Returns false if the queue is full. A write error closes the connection and loses the frame,
+     * but returns true.
+     */
     private boolean send(PeerFrame frame) {
         try {
             return sender.send(frame);
@@ -173,7 +180,10 @@ final class PeerConnection {
             Sockets sockets = connector.open();
             socket = sockets.socket();
             if (!closed) {
-                Thread.ofPlatform().daemon().name("peer-reader").start(() -> readLoop(sockets.tlsSocket()));
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("peer-reader")
+                        .start(() -> readLoop(sockets.tlsSocket()));
                 writeLoop(sockets.tlsSocket());
             }
         } catch (IOException e) {
@@ -197,7 +207,8 @@ final class PeerConnection {
     private void readLoop(Socket tlsSocket) {
         try {
             DataInputStream in =
-                    new DataInputStream(new BufferedInputStream(tlsSocket.getInputStream(), BUFFER_BYTES));
+                    new DataInputStream(
+                            new BufferedInputStream(tlsSocket.getInputStream(), BUFFER_BYTES));
             while (!closed) {
                 try {
                     FrameHeader header = FrameHeader.read(in);
@@ -222,7 +233,9 @@ final class PeerConnection {
 
     private void sendProtocolError(@Nullable String description) {
         LOG.warn("peer={} refused=\"{}\"", peerLabel, description);
-        if (!sender.enqueue(PeerFrame.withReason(FrameType.PROTOCOL_ERROR, 0, 0, String.valueOf(description)))) {
+        if (!sender.enqueue(
+                PeerFrame.withReason(
+                        FrameType.PROTOCOL_ERROR, 0, 0, String.valueOf(description)))) {
             close();
         }
     }
@@ -244,7 +257,10 @@ final class PeerConnection {
                 MessageKind kind = call.kind();
                 if (header.kind() != kind.code()) {
                     throw new WireFormatException(
-                            "received a reply of kind " + header.kind() + " to a request of kind " + kind.code());
+                            "received a reply of kind "
+                                    + header.kind()
+                                    + " to a request of kind "
+                                    + kind.code());
                 }
                 PeerMessageHandlers.checkSize(header, kind.name() + " reply", kind.maxReplyBytes());
                 call.complete(readPayload(in, header));
@@ -255,20 +271,26 @@ final class PeerConnection {
                 if (call != null) {
                     call.fail(
                             new IOException(
-                                    peerLabel + " failed to handle the " + call.kind().name() + " request: " + reason));
+                                    peerLabel
+                                            + " failed to handle the "
+                                            + call.kind().name()
+                                            + " request: "
+                                            + reason));
                 }
             }
             case PROTOCOL_ERROR -> {
                 String reason = PeerFrame.readReason(in, header.length());
                 LOG.warn("peer={} refusedUs=\"{}\"", peerLabel, reason);
-                pending.failAll(new IOException(peerLabel + " refused a frame from this node: " + reason));
+                pending.failAll(
+                        new IOException(peerLabel + " refused a frame from this node: " + reason));
                 throw new IOException("refused: " + reason);
             }
         }
     }
 
     private byte[] readPayload(DataInputStream in, FrameHeader header) throws IOException {
-        return PeerFrame.readPayload(in, header.length(), () -> handlers.notifyPartialMessage(node));
+        return PeerFrame.readPayload(
+                in, header.length(), () -> handlers.notifyPartialMessage(node));
     }
 
     private void handleRequest(FrameHeader request, DataInputStream in) throws IOException {
@@ -279,7 +301,11 @@ final class PeerConnection {
                         .apply(node, payload)
                         .whenComplete((reply, error) -> {
                             if (error != null) {
-                                LOG.warn("peer={} request={}", peerLabel, route.kind().name(), error);
+                                LOG.warn(
+                                        "peer={} request={}",
+                                        peerLabel,
+                                        route.kind().name(),
+                                        error);
                             }
                             PeerFrame frame =
                                     error == null
@@ -295,16 +321,15 @@ final class PeerConnection {
                                                     error.toString());
                             if (!send(frame)) {
                                 LOG.warn(
-                                        "peer={} closed cause=\"the peer is not reading its replies\"",
+                                        "peer={} closed cause=\"the peer is not reading its"
+                                                + " replies\"",
                                         peerLabel);
                                 close();
                             }
                         });
     }
 
-    /**
- * Returns the error for calls that will get no reply.
- */
+    /** Returns the error for calls that will get no reply. */
     private Exception closedException() {
         return socket == null
                 ? new PeerTransport.NotSentException(connectFailure)

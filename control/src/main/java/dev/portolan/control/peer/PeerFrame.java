@@ -6,20 +6,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * One frame of the peer protocol: a header and its payload. Compared by identity.
- */
+/** One frame of the peer protocol: a header and its payload. Compared by identity. */
 final class PeerFrame {
-    /**
- * The limit on the text of an error frame.
- */
+    /** The limit on the text of an error frame. */
     static final int MAX_REASON_BYTES = 1_024;
 
     private static final int CHUNK_BYTES = 64 * 1024;
 
-    /**
- * The minimum time between progress callbacks while a payload is being read.
- */
+    /** The minimum time between progress callbacks while a payload is being read. */
     private static final long PROGRESS_INTERVAL_NANOS = 50_000_000;
 
     private final FrameHeader header;
@@ -34,9 +28,7 @@ final class PeerFrame {
         return new PeerFrame(new FrameHeader(type, kind, payload.length, id), payload);
     }
 
-    /**
- * Creates an error frame, truncating the reason to fit.
- */
+    /** Creates an error frame, truncating the reason to fit. */
     static PeerFrame withReason(FrameType type, int kind, long id, String reason) {
         int characters = Math.min(reason.length(), MAX_REASON_BYTES / 4);
         return of(type, kind, id, reason.substring(0, characters).getBytes(StandardCharsets.UTF_8));
@@ -64,10 +56,12 @@ final class PeerFrame {
     }
 
     /**
- * Reads a payload.
- * @param onProgress called periodically while a slow read makes progress
- */
-    static byte[] readPayload(DataInputStream in, int length, Runnable onProgress) throws IOException {
+     * Reads a payload.
+     *
+     * @param onProgress called periodically while a slow read makes progress
+     */
+    static byte[] readPayload(DataInputStream in, int length, Runnable onProgress)
+            throws IOException {
         byte[] payload = new byte[Math.min(length, CHUNK_BYTES)];
         in.readFully(payload);
         long lastProgressAt = System.nanoTime();

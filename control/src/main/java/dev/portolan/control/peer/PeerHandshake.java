@@ -8,9 +8,11 @@ import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLSocket;
 
 /**
- * The exchange that follows the TLS handshake. Each side sends a magic number, its protocol version and a rejection reason, which is empty if it accepts the peer.
- * 
- * <p>The server sends first, because a client whose certificate was rejected reliably sees the TLS alert on a read but not on a write.
+ * The exchange that follows the TLS handshake. Each side sends a magic number, its protocol version
+ * and a rejection reason, which is empty if it accepts the peer.
+ *
+ * <p>The server sends first, because a client whose certificate was rejected reliably sees the TLS
+ * alert on a read but not on a write.
  */
 final class PeerHandshake {
     private static final int MAGIC = 0x504f5254;
@@ -18,18 +20,17 @@ final class PeerHandshake {
     private PeerHandshake() {}
 
     /**
- * Runs the server side.
- * @param rejection the reason to reject the peer, or an empty string
- * @throws IOException if either side rejects the other
- */
+     * Runs the server side.
+     *
+     * @param rejection the reason to reject the peer, or an empty string
+     * @throws IOException if either side rejects the other
+     */
     static void asServer(SSLSocket socket, String rejection) throws IOException {
         send(socket, rejection);
         expectAcceptance(socket);
     }
 
-    /**
- * Runs the client side, with the same contract as {@link #asServer}.
- */
+    /** Runs the client side, with the same contract as {@link #asServer}. */
     static void asClient(SSLSocket socket, String rejection) throws IOException {
         expectAcceptance(socket);
         send(socket, rejection);
@@ -57,7 +58,11 @@ final class PeerHandshake {
         int version = in.readUnsignedByte();
         if (version != FrameHeader.VERSION) {
             throw new IOException(
-                    socket.getRemoteSocketAddress() + " uses peer protocol version " + version + "; this node uses version " + FrameHeader.VERSION);
+                    socket.getRemoteSocketAddress()
+                            + " uses peer protocol version "
+                            + version
+                            + "; this node uses version "
+                            + FrameHeader.VERSION);
         }
         String peerRejection = PeerFrame.readReason(in, in.readUnsignedShort());
         if (!peerRejection.isEmpty()) {

@@ -12,12 +12,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A control node's identity. Its certificate carries it as exactly one URI subject alternative name of the form {@code portolan://CLUSTER/NODE} (RFC 5280 section 4.2.1.6).
+ * A control node's identity. Its certificate carries it as exactly one URI subject alternative name
+ * of the form {@code portolan://CLUSTER/NODE} (RFC 5280 section 4.2.1.6).
+ *
  * @param cluster the control cluster's name
  */
 public record PeerIdentity(String cluster, NodeName node) {
     private static final int SAN_TYPE_URI = 6;
-    private static final Pattern CLUSTER_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,61}[a-z0-9])?");
+    private static final Pattern CLUSTER_NAME =
+            Pattern.compile("[a-z0-9]([-a-z0-9.]{0,61}[a-z0-9])?");
     private static final Pattern URI_PATTERN = Pattern.compile("portolan://([^/]+)/([^/]+)");
 
     public PeerIdentity {
@@ -30,20 +33,17 @@ public record PeerIdentity(String cluster, NodeName node) {
         }
     }
 
-    /**
- * Returns the subject alternative name that this node's certificate must have.
- */
+    /** Returns the subject alternative name that this node's certificate must have. */
     public URI uri() {
         return URI.create("portolan://" + cluster + "/" + node);
     }
 
-    /**
- * Returns the identity in a certificate, or empty if it has none or more than one.
- */
+    /** Returns the identity in a certificate, or empty if it has none or more than one. */
     static Optional<PeerIdentity> of(X509Certificate certificate) {
         List<PeerIdentity> identities =
                 alternativeNames(certificate).stream()
-                        .filter(name -> name.getFirst() instanceof Integer type && type == SAN_TYPE_URI)
+                        .filter(name ->
+                                name.getFirst() instanceof Integer type && type == SAN_TYPE_URI)
                         .flatMap(name -> parse(String.valueOf(name.get(1))).stream())
                         .toList();
         return identities.size() == 1 ? Optional.of(identities.getFirst()) : Optional.empty();

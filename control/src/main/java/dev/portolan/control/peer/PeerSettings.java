@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Validation of a node's peer list and credentials.
- */
+/** Validation of a node's peer list and credentials. */
 public final class PeerSettings {
     private PeerSettings() {}
 
     /**
- * Checks that peer names are unique and include this node, and that credentials are present if needed.
- * @param needsTransport true if the node has peers or is joining a cluster
- * @throws IllegalArgumentException if a check fails
- */
+     * Checks that peer names are unique and include this node, and that credentials are present if
+     * needed.
+     *
+     * @param needsTransport true if the node has peers or is joining a cluster
+     * @throws IllegalArgumentException if a check fails
+     */
     public static void validate(
             NodeName self,
             List<NodeAddress> peers,

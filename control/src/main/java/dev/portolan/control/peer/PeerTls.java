@@ -18,7 +18,9 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Mutual TLS 1.3 (RFC 8446) between control nodes. This class verifies only the peer's certificate chain. The identity is checked afterwards in {@link PeerHandshake}, so that a rejection can carry more detail than a TLS alert.
+ * Mutual TLS 1.3 (RFC 8446) between control nodes. This class verifies only the peer's certificate
+ * chain. The identity is checked afterwards in {@link PeerHandshake}, so that a rejection can carry
+ * more detail than a TLS alert.
  */
 final class PeerTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -34,16 +36,21 @@ final class PeerTls {
     }
 
     /**
- * Checks this node's certificate as a peer would.
- * @throws IllegalStateException if peers would reject it
- * @throws IOException if it cannot be read
- */
+     * Checks this node's certificate as a peer would.
+     *
+     * @throws IllegalStateException if peers would reject it
+     * @throws IOException if it cannot be read
+     */
     void verifyOwnCertificate() throws IOException {
         NodeCredentials credentials = source.current();
         Optional<PeerIdentity> identity = PeerIdentity.of(credentials.leafCertificate());
         if (!identity.equals(Optional.of(self))) {
             throw new IllegalStateException(
-                    "the certificate of this node is for " + identity.map(PeerIdentity::toString).orElse("no node") + "; it must have " + self + " as its only subject alternative name of that form");
+                    "the certificate of this node is for "
+                            + identity.map(PeerIdentity::toString).orElse("no node")
+                            + "; it must have "
+                            + self
+                            + " as its only subject alternative name of that form");
         }
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
         try {
@@ -61,9 +68,10 @@ final class PeerTls {
     }
 
     /**
- * Runs the client handshake on a connected socket.
- * @throws IOException if it fails, with the cause and the remedy
- */
+     * Runs the client handshake on a connected socket.
+     *
+     * @throws IOException if it fails, with the cause and the remedy
+     */
     SSLSocket handshakeAsClient(Socket socket, NodeAddress peer) throws IOException {
         NodeCredentials credentials = source.current();
         SSLSocket tlsSocket =
@@ -76,8 +84,9 @@ final class PeerTls {
     }
 
     /**
- * Runs the server handshake. On failure the TCP socket stays open, so that the caller can drain it and the client receives the alert.
- */
+     * Runs the server handshake. On failure the TCP socket stays open, so that the caller can drain
+     * it and the client receives the alert.
+     */
     SSLSocket handshakeAsServer(Socket socket) throws IOException {
         NodeCredentials credentials = source.current();
         SSLSocket tlsSocket =
@@ -88,9 +97,7 @@ final class PeerTls {
         return handshake(tlsSocket, credentials);
     }
 
-    /**
- * Wraps a TLS error in an exception with an actionable message.
- */
+    /** Wraps a TLS error in an exception with an actionable message. */
     IOException explain(SSLException error) throws IOException {
         return new IOException(TlsErrorMessages.describe(error, source.current()), error);
     }

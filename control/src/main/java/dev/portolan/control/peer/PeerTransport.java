@@ -32,8 +32,9 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
 /**
- * The RPC transport between the nodes of a control cluster. Each pair of nodes has one connection per direction, opened on demand. Requests on a connection reach their handlers in order.
- * 
+ * The RPC transport between the nodes of a control cluster. Each pair of nodes has one connection
+ * per direction, opened on demand. Requests on a connection reach their handlers in order.
+ *
  * <p>Mutual TLS is mandatory: there is no plaintext mode. Thread-safe.
  */
 public final class PeerTransport implements AutoCloseable {
@@ -42,19 +43,13 @@ public final class PeerTransport implements AutoCloseable {
     private static final Duration HANDSHAKE_DEADLINE = Duration.ofSeconds(10);
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(250);
 
-    /**
- * The time for which a rejected client's input is drained before closing.
- */
+    /** The time for which a rejected client's input is drained before closing. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
 
-    /**
- * The limit on unauthenticated inbound connections. Further ones are closed immediately.
- */
+    /** The limit on unauthenticated inbound connections. Further ones are closed immediately. */
     private static final int MAX_PENDING_HANDSHAKES = 64;
 
-    /**
- * An immutable map, replaced on each update.
- */
+    /** An immutable map, replaced on each update. */
     private volatile Map<NodeName, NodeAddress> peers;
 
     private final PeerMessageHandlers handlers = new PeerMessageHandlers();
@@ -70,9 +65,7 @@ public final class PeerTransport implements AutoCloseable {
     private final @Nullable Endpoint endpoint;
     private volatile boolean closed;
 
-    /**
- * The listening socket and TLS setup. A standalone node has none.
- */
+    /** The listening socket and TLS setup. A standalone node has none. */
     private record Endpoint(ServerSocket listener, PeerTls tls, PeerVerifier verifier) {}
 
     private PeerTransport(Map<NodeName, NodeAddress> peers, @Nullable Endpoint endpoint) {
@@ -80,19 +73,18 @@ public final class PeerTransport implements AutoCloseable {
         this.endpoint = endpoint;
     }
 
-    /**
- * Returns a transport for a single node. It opens no port, and every call fails.
- */
+    /** Returns a transport for a single node. It opens no port, and every call fails. */
     public static PeerTransport standalone() {
         return new PeerTransport(Map.of(), null);
     }
 
     /**
- * Binds the port and returns a transport that accepts only the given peers.
- * @param self this node, which must be in {@code peers} and match its certificate
- * @throws IllegalStateException if peers would reject this node's certificate
- * @throws IOException if the port is in use or the certificate cannot be read
- */
+     * Binds the port and returns a transport that accepts only the given peers.
+     *
+     * @param self this node, which must be in {@code peers} and match its certificate
+     * @throws IllegalStateException if peers would reject this node's certificate
+     * @throws IOException if the port is in use or the certificate cannot be read
+     */
     public static PeerTransport withStaticPeers(
             Map<NodeName, NodeAddress> peers, PeerIdentity self, CredentialSource credentials)
             throws IOException {
@@ -100,8 +92,10 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
- * Like {@link #withStaticPeers}, but accepts any node with a certificate for this cluster. The handlers must decide whether the sender is a current member. Use {@link #updatePeers} to change the addresses to dial.
- */
+     * Like {@link #withStaticPeers}, but accepts any node with a certificate for this cluster. The
+     * handlers must decide whether the sender is a current member. Use {@link #updatePeers} to
+     * change the addresses to dial.
+     */
     public static PeerTransport withDynamicPeers(
             Map<NodeName, NodeAddress> peers, PeerIdentity self, CredentialSource credentials)
             throws IOException {
@@ -123,16 +117,15 @@ public final class PeerTransport implements AutoCloseable {
         return new PeerTransport(peers, new Endpoint(listen(ownAddress), tls, verifier));
     }
 
-    /**
- * Returns the nodes with a known address, which may include this node.
- */
+    /** Returns the nodes with a known address, which may include this node. */
     public Set<NodeName> nodes() {
         return peers.keySet();
     }
 
     /**
- * Replaces the peer addresses, and closes outbound connections to nodes that moved or were removed.
- */
+     * Replaces the peer addresses, and closes outbound connections to nodes that moved or were
+     * removed.
+     */
     public void updatePeers(Collection<NodeAddress> nodes) {
         Map<NodeName, NodeAddress> previous = peers;
         Map<NodeName, NodeAddress> updated =
@@ -160,40 +153,44 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
- * Registers the handler for one kind of request.
- * @param handler runs on the connection's reader thread, so it must return its future quickly. It throws {@link WireFormatException} for an invalid request, which closes the connection
- */
+     * Registers the handler for one kind of request.
+     *
+     * @param handler runs on the connection's reader thread, so it must return its future quickly.
+     *     It throws {@link WireFormatException} for an invalid request, which closes the connection
+     */
     public void handle(MessageKind kind, Function<byte[], CompletableFuture<byte[]>> handler) {
         handlers.addRequestHandler(kind, (caller, request) -> handler.apply(request));
     }
 
-    /**
- * Registers a request handler that also receives the sender's name.
- */
+    /** Registers a request handler that also receives the sender's name. */
     public void handle(
             MessageKind kind, BiFunction<NodeName, byte[], CompletableFuture<byte[]>> handler) {
         handlers.addRequestHandler(kind, handler);
     }
 
     /**
- * Registers the listener for one kind of one-way message.
- * @param listener runs on the connection's reader thread and must not block. It throws {@link WireFormatException} for an invalid message, which closes the connection
- */
+     * Registers the listener for one kind of one-way message.
+     *
+     * @param listener runs on the connection's reader thread and must not block. It throws {@link
+     *     WireFormatException} for an invalid message, which closes the connection
+     */
     public void handleOneWay(MessageKind kind, BiConsumer<NodeName, byte[]> listener) {
         handlers.addOneWayListener(kind, listener);
     }
 
     /**
- * Sets a listener that is called about every 50 ms while a large message is arriving.
- * @param listener runs on the connection's reader thread and must not block
- */
+     * Sets a listener that is called about every 50 ms while a large message is arriving.
+     *
+     * @param listener runs on the connection's reader thread and must not block
+     */
     public void onPartialMessage(Consumer<NodeName> listener) {
         handlers.setPartialMessageListener(listener);
     }
 
     /**
- * Sends a message without blocking or expecting a reply. Messages may be lost, but stay in order within a connection.
- */
+     * Sends a message without blocking or expecting a reply. Messages may be lost, but stay in
+     * order within a connection.
+     */
     public void sendOneWay(NodeName peer, MessageKind kind, byte[] payload) {
         NodeAddress address = peers.get(peer);
         Endpoint local = endpoint;
@@ -208,9 +205,7 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    /**
- * Starts accepting connections. Register all handlers first.
- */
+    /** Starts accepting connections. Register all handlers first. */
     public void start() {
         Endpoint local = endpoint;
         if (local != null) {
@@ -219,10 +214,13 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
- * Sends a request.
- * @param decoder decodes the reply. It throws {@link WireFormatException} for an invalid one, which closes the connection
- * @return the reply; fails with {@link NotSentException} if the peer definitely did not receive the request
- */
+     * Sends a request.
+     *
+     * @param decoder decodes the reply. It throws {@link WireFormatException} for an invalid one,
+     *     which closes the connection
+     * @return the reply; fails with {@link NotSentException} if the peer definitely did not receive
+     *     the request
+     */
     public <T> CompletableFuture<T> call(
             NodeName peer,
             MessageKind kind,
@@ -279,12 +277,12 @@ public final class PeerTransport implements AutoCloseable {
         try {
             socket.setTcpNoDelay(true);
             socket.connect(
-                    new InetSocketAddress(peer.host(), peer.port()), (int) HANDSHAKE_TIMEOUT.toMillis());
+                    new InetSocketAddress(peer.host(), peer.port()),
+                    (int) HANDSHAKE_TIMEOUT.toMillis());
             socket.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
             SSLSocket tlsSocket = local.tls().handshakeAsClient(socket, peer);
             String rejection =
-                    local.verifier()
-                            .verifyServer(PeerVerifier.identity(tlsSocket), peer.node());
+                    local.verifier().verifyServer(PeerVerifier.identity(tlsSocket), peer.node());
             runHandshake(local, () -> PeerHandshake.asClient(tlsSocket, rejection));
             socket.setSoTimeout(0);
             return new PeerConnection.Sockets(socket, tlsSocket);
@@ -362,8 +360,9 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
- * Drains a rejected connection before closing it. Closing with unread input sends a TCP reset, which could discard the rejection message.
- */
+     * Drains a rejected connection before closing it. Closing with unread input sends a TCP reset,
+     * which could discard the rejection message.
+     */
     private static void drainAndClose(Socket socket) {
         try (socket) {
             if (socket.isClosed()) {
@@ -381,9 +380,7 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    /**
- * Signals that a request never reached the peer, so it is safe to retry.
- */
+    /** Signals that a request never reached the peer, so it is safe to retry. */
     public static final class NotSentException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -10,7 +10,8 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * A key manager that always presents the node's certificate. The JDK's default presents none if the peer lists a different certificate authority, which hides the real cause of the failed handshake.
+ * A key manager that always presents the node's certificate. The JDK's default presents none if the
+ * peer lists a different certificate authority, which hides the real cause of the failed handshake.
  */
 final class SingleCertificateKeys extends X509ExtendedKeyManager {
     private static final String ALIAS = "node";
@@ -58,9 +59,7 @@ final class SingleCertificateKeys extends X509ExtendedKeyManager {
         return credentials.key();
     }
 
-    /**
- * In TLS 1.3 the requested key type is the name of the key's algorithm.
- */
+    /** In TLS 1.3 the requested key type is the name of the key's algorithm. */
     private boolean matchesKeyType(String keyType) {
         return keyType.equals(credentials.key().getAlgorithm());
     }

@@ -7,7 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The translation of the JDK's TLS handshake errors into messages that name the cause and the remedy.
+ * The translation of the JDK's TLS handshake errors into messages that name the cause and the
+ * remedy.
  */
 final class TlsErrorMessages {
     private TlsErrorMessages() {}
@@ -16,13 +17,20 @@ final class TlsErrorMessages {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             switch (cause) {
                 case CertificateExpiredException expired -> {
-                    return "the presented certificate has expired (" + expired.getMessage() + "); renew it";
+                    return "the presented certificate has expired ("
+                            + expired.getMessage()
+                            + "); renew it";
                 }
                 case CertificateNotYetValidException notYetValid -> {
-                    return "the presented certificate is not valid yet (" + notYetValid.getMessage() + "); check the nodes' clocks";
+                    return "the presented certificate is not valid yet ("
+                            + notYetValid.getMessage()
+                            + "); check the nodes' clocks";
                 }
                 case CertPathBuilderException untrusted -> {
-                    return "the presented certificate is signed by an unknown authority; this node trusts " + authorities(credentials) + ", and all control nodes must share a certificate authority";
+                    return "the presented certificate is signed by an unknown authority; this node"
+                            + " trusts "
+                            + authorities(credentials)
+                            + ", and all control nodes must share a certificate authority";
                 }
                 default -> {}
             }
@@ -42,7 +50,9 @@ final class TlsErrorMessages {
             return "the other side refused this node's certificate ("
                     + message
                     + "); it is for "
-                    + PeerIdentity.of(credentials.leafCertificate()).map(PeerIdentity::toString).orElse("no node")
+                    + PeerIdentity.of(credentials.leafCertificate())
+                            .map(PeerIdentity::toString)
+                            .orElse("no node")
                     + ", valid until "
                     + credentials.leafCertificate().getNotAfter().toInstant()
                     + ", issued by "

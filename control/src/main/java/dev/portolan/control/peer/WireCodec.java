@@ -6,9 +6,11 @@ import java.util.function.Function;
 
 /**
  * The binary encoding of one type, for peer messages and files.
+ *
  * @param name the type's name in error messages
  * @param writer encodes a value
- * @param reader decodes a value, and throws {@link WireFormatException}, {@link IllegalArgumentException} or {@link DateTimeException} for invalid input
+ * @param reader decodes a value, and throws {@link WireFormatException}, {@link
+ *     IllegalArgumentException} or {@link DateTimeException} for invalid input
  */
 public record WireCodec<T>(
         String name, BiConsumer<WireWriter, T> writer, Function<WireReader, T> reader) {
@@ -19,9 +21,10 @@ public record WireCodec<T>(
     }
 
     /**
- * Decodes a value.
- * @throws WireFormatException unless the bytes hold exactly one valid value
- */
+     * Decodes a value.
+     *
+     * @throws WireFormatException unless the bytes hold exactly one valid value
+     */
     public T decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         try {

@@ -1,8 +1,6 @@
 package dev.portolan.control.peer;
 
-/**
- * Thrown when bytes from a peer or a file cannot be decoded.
- */
+/** Thrown when bytes from a peer or a file cannot be decoded. */
 public final class WireFormatException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

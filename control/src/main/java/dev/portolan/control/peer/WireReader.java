@@ -5,7 +5,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A decoder for the output of {@link WireWriter} that is safe on untrusted input. It throws only {@link WireFormatException}, and its allocations are bounded by the message size.
+ * A decoder for the output of {@link WireWriter} that is safe on untrusted input. It throws only
+ * {@link WireFormatException}, and its allocations are bounded by the message size.
  */
 public final class WireReader {
     public static final int MAX_STRING_BYTES = 1_024;
@@ -16,9 +17,7 @@ public final class WireReader {
         this.in = ByteBuffer.wrap(bytes);
     }
 
-    /**
- * Reads an unsigned byte.
- */
+    /** Reads an unsigned byte. */
     public int readByte() {
         require(1);
         return in.get() & 0xff;
@@ -32,13 +31,12 @@ public final class WireReader {
         return tag == 1;
     }
 
-    /**
- * Reads a one-byte ordinal and returns that element of {@code choices}.
- */
+    /** Reads a one-byte ordinal and returns that element of {@code choices}. */
     public <T> T readEnum(T[] choices) {
         int ordinal = readByte();
         if (ordinal >= choices.length) {
-            throw malformed("ordinal " + ordinal + " is out of range for " + choices.length + " values");
+            throw malformed(
+                    "ordinal " + ordinal + " is out of range for " + choices.length + " values");
         }
         return choices[ordinal];
     }
@@ -61,13 +59,14 @@ public final class WireReader {
         return number;
     }
 
-    /**
- * Reads an element count and checks that the remaining input can hold that many elements.
- */
+    /** Reads an element count and checks that the remaining input can hold that many elements. */
     public int readCount(int minElementBytes) {
         int count = readInt();
         if (count < 0 || count > in.remaining() / minElementBytes) {
-            throw malformed("element count " + Integer.toUnsignedString(count) + " exceeds the remaining input");
+            throw malformed(
+                    "element count "
+                            + Integer.toUnsignedString(count)
+                            + " exceeds the remaining input");
         }
         return count;
     }
@@ -90,22 +89,19 @@ public final class WireReader {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(content).toString();
         } catch (CharacterCodingException e) {
-            throw new WireFormatException("at byte " + in.position() + ": string is not valid UTF-8", e);
+            throw new WireFormatException(
+                    "at byte " + in.position() + ": string is not valid UTF-8", e);
         }
     }
 
-    /**
- * Throws {@link WireFormatException} if unread bytes remain.
- */
+    /** Throws {@link WireFormatException} if unread bytes remain. */
     public void expectEnd() {
         if (in.hasRemaining()) {
             throw malformed(in.remaining() + " trailing bytes");
         }
     }
 
-    /**
- * Returns an exception that includes the current offset.
- */
+    /** Returns an exception that includes the current offset. */
     public WireFormatException malformed(String description) {
         return new WireFormatException("at byte " + in.position() + ": " + description);
     }

@@ -4,16 +4,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An encoder for one binary message. Numbers are big-endian. Strings (UTF-8) and byte arrays are length-prefixed.
+ * An encoder for one binary message. Numbers are big-endian. Strings (UTF-8) and byte arrays are
+ * length-prefixed.
  */
 public final class WireWriter {
     private static final int INITIAL_CAPACITY = 256;
 
     private ByteBuffer out = ByteBuffer.allocate(INITIAL_CAPACITY);
 
-    /**
- * Writes an unsigned byte.
- */
+    /** Writes an unsigned byte. */
     public void writeByte(int tag) {
         ensureCapacity(1).put((byte) tag);
     }
@@ -35,9 +34,10 @@ public final class WireWriter {
     }
 
     /**
- * Writes a string.
- * @throws IllegalArgumentException if it exceeds {@link WireReader#MAX_STRING_BYTES}
- */
+     * Writes a string.
+     *
+     * @throws IllegalArgumentException if it exceeds {@link WireReader#MAX_STRING_BYTES}
+     */
     public void writeString(String text) {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         if (content.length > WireReader.MAX_STRING_BYTES) {

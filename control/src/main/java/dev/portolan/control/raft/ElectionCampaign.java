@@ -8,27 +8,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The vote tally of one election or PreVote round in which this node is the candidate.
- */
+/** The vote tally of one election or PreVote round in which this node is the candidate. */
 final class ElectionCampaign {
     private final long term;
     private final boolean isPreVote;
 
-    /**
- * The disk ID of each node that granted its vote.
- */
+    /** The disk ID of each node that granted its vote. */
     private final Map<NodeName, Long> grantedVotes = new HashMap<>();
 
-    /**
- * The nodes that responded, with a grant or a rejection.
- */
+    /** The nodes that responded, with a grant or a rejection. */
     private final Set<NodeName> responded = new HashSet<>();
 
     /**
- * Starts a tally.
- * @param term the term in which this node would lead
- */
+     * Starts a tally.
+     *
+     * @param term the term in which this node would lead
+     */
     ElectionCampaign(long term, boolean isPreVote) {
         this.term = term;
         this.isPreVote = isPreVote;
@@ -47,7 +42,10 @@ final class ElectionCampaign {
     }
 
     List<NodeName> unresponsiveVoters(RaftMembership membership) {
-        return membership.voters().stream().map(RaftMember::id).filter(id -> !responded.contains(id)).toList();
+        return membership.voters().stream()
+                .map(RaftMember::id)
+                .filter(id -> !responded.contains(id))
+                .toList();
     }
 
     void recordVote(NodeName from, RaftMessage.RequestVoteResponse vote) {
@@ -58,15 +56,18 @@ final class ElectionCampaign {
     }
 
     /**
- * Returns true if the response denies a real vote in this term, which suggests a rival candidate.
- */
+     * Returns true if the response denies a real vote in this term, which suggests a rival
+     * candidate.
+     */
     boolean isRejectedBy(RaftMessage.RequestVoteResponse vote) {
         return !isPreVote && !vote.preVote() && !vote.voteGranted() && vote.term() == term;
     }
 
     /**
- * Returns true if a quorum has granted its vote. The bootstrap election must be unanimous: a node that lost its disk looks like a new one, and together with another empty node it could otherwise bootstrap the cluster a second time.
- */
+     * Returns true if a quorum has granted its vote. The bootstrap election must be unanimous: a
+     * node that lost its disk looks like a new one, and together with another empty node it could
+     * otherwise bootstrap the cluster a second time.
+     */
     boolean isWon(RaftMembership membership) {
         return membership.hasAllDiskIds()
                 ? membership.hasQuorum(this::hasGrantedVote)

@@ -12,22 +12,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The leader's state and behavior for one term: log replication, commitment, ReadIndex, learner promotion and leadership transfer. Not thread-safe.
+ * The leader's state and behavior for one term: log replication, commitment, ReadIndex, learner
+ * promotion and leadership transfer. Not thread-safe.
  */
 final class LeaderRole {
-    /**
- * The size limit for the entries in one AppendEntries request.
- */
+    /** The size limit for the entries in one AppendEntries request. */
     private static final int MAX_APPEND_BYTES = 512 * 1024;
 
-    /**
- * The time for which a new commit index may wait to be piggybacked on entries.
- */
+    /** The time for which a new commit index may wait to be piggybacked on entries. */
     private static final long COMMIT_NOTICE_DELAY_NANOS = 1_000_000;
 
     /**
- * The time that the fastest quorum gets to confirm a read before all voters are sent a heartbeat.
- */
+     * The time that the fastest quorum gets to confirm a read before all voters are sent a
+     * heartbeat.
+     */
     private static final long READ_BROADCAST_DELAY_NANOS = 2_000_000;
 
     private final NodeName self;
@@ -43,9 +41,7 @@ final class LeaderRole {
     private long syncedIndex;
     private long readSequence;
 
-    /**
- * The time since which reads have been waiting for a quorum.
- */
+    /** The time since which reads have been waiting for a quorum. */
     private long readStartedAt;
 
     private long commitIndex;
@@ -54,10 +50,11 @@ final class LeaderRole {
     private long transferDeadline;
 
     /**
- * Starts a term as leader.
- * @param first the term's no-op entry, already appended
- * @param commitIndex this node's commit index
- */
+     * Starts a term as leader.
+     *
+     * @param first the term's no-op entry, already appended
+     * @param commitIndex this node's commit index
+     */
     LeaderRole(
             NodeName self,
             LogPosition first,
@@ -80,8 +77,9 @@ final class LeaderRole {
     }
 
     /**
- * Returns true once an entry of this term is committed. Until then the leader's commit index may be stale.
- */
+     * Returns true once an entry of this term is committed. Until then the leader's commit index
+     * may be stale.
+     */
     boolean hasCommittedInTerm() {
         return commitIndex >= termStartIndex;
     }
@@ -91,8 +89,9 @@ final class LeaderRole {
     }
 
     /**
- * Returns true if a quorum responded within the election timeout (CheckQuorum). If not, another leader may exist.
- */
+     * Returns true if a quorum responded within the election timeout (CheckQuorum). If not, another
+     * leader may exist.
+     */
     boolean isQuorumActive(long now) {
         return isQuorumActive(memberships.latest(), now);
     }
@@ -110,8 +109,8 @@ final class LeaderRole {
     }
 
     /**
- * Starts a ReadIndex round and returns the sequence number to pass to {@link #isReadConfirmed}.
- */
+     * Starts a ReadIndex round and returns the sequence number to pass to {@link #isReadConfirmed}.
+     */
     long startRead(long now) {
         if (isReadConfirmed(readSequence)) {
             readStartedAt = now;
@@ -120,11 +119,10 @@ final class LeaderRole {
         return readSequence;
     }
 
-    /**
- * Returns true if a quorum has responded to requests sent after {@code sequence}.
- */
+    /** Returns true if a quorum has responded to requests sent after {@code sequence}. */
     boolean isReadConfirmed(long sequence) {
-        return memberships.latest()
+        return memberships
+                .latest()
                 .hasQuorum(member -> {
                     FollowerProgress follower = followers.get(member.id());
                     return member.id().equals(self)
@@ -132,9 +130,7 @@ final class LeaderRole {
                 });
     }
 
-    /**
- * Marks a follower as active when it reports that a large message is still arriving.
- */
+    /** Marks a follower as active when it reports that a large message is still arriving. */
     void onResponse(NodeName from, long diskId, long now) {
         FollowerProgress follower = followers.get(from);
         if (follower != null && follower.member.matchesDisk(diskId)) {
@@ -143,8 +139,9 @@ final class LeaderRole {
     }
 
     /**
- * Marks a follower as active while its own large message is arriving, because its responses may be queued behind it.
- */
+     * Marks a follower as active while its own large message is arriving, because its responses may
+     * be queued behind it.
+     */
     void onPartialMessage(NodeName from, long now) {
         FollowerProgress follower = followers.get(from);
         if (follower != null) {
@@ -164,7 +161,8 @@ final class LeaderRole {
                         new RaftMessage.Excluded(
                                 term, commitIndex, RaftMessage.Excluded.Reason.DISK_MISMATCH));
             }
-        } else if (follower.diskId != RaftMember.UNKNOWN_DISK && follower.diskId != response.diskId()) {
+        } else if (follower.diskId != RaftMember.UNKNOWN_DISK
+                && follower.diskId != response.diskId()) {
             // The learner restarted with a new disk and has lost the entries it was sent.
             followers.put(from, newProgress(follower.member, now));
         } else {
@@ -173,19 +171,23 @@ final class LeaderRole {
     }
 
     /**
- * Advances the commit index to the highest entry that is durable on a quorum, provided that the entry is from this term (dissertation section 3.6.2). Returns the commit index.
- */
+     * Advances the commit index to the highest entry that is durable on a quorum, provided that the
+     * entry is from this term (dissertation section 3.6.2). Returns the commit index.
+     */
     long advanceCommitIndex(long now) {
         List<RaftMember> voters = memberships.latest().voters();
         long[] matchIndexes = new long[voters.size()];
         for (int i = 0; i < matchIndexes.length; i++) {
             NodeName id = voters.get(i).id();
             FollowerProgress follower = followers.get(id);
-            matchIndexes[i] = id.equals(self) ? syncedIndex : follower == null ? 0 : follower.matchIndex;
+            matchIndexes[i] =
+                    id.equals(self) ? syncedIndex : follower == null ? 0 : follower.matchIndex;
         }
         Arrays.sort(matchIndexes);
         long index =
-                matchIndexes.length == 0 ? 0 : matchIndexes[matchIndexes.length - memberships.latest().quorumSize()];
+                matchIndexes.length == 0
+                        ? 0
+                        : matchIndexes[matchIndexes.length - memberships.latest().quorumSize()];
         if (index > commitIndex && index >= termStartIndex) {
             commitIndex = index;
             committedAt = now;
@@ -194,8 +196,9 @@ final class LeaderRole {
     }
 
     /**
- * Returns a membership that promotes one caught-up learner to voter, if there is one and a change is allowed.
- */
+     * Returns a membership that promotes one caught-up learner to voter, if there is one and a
+     * change is allowed.
+     */
     Optional<RaftMembership> promoteLearner(long now) {
         long lastIndex = log.last().index();
         for (FollowerProgress follower : followers.values()) {
@@ -211,27 +214,30 @@ final class LeaderRole {
     }
 
     /**
- * Returns true if the previous change is committed and a quorum of {@code next} is active. Without that quorum, the change could be neither committed nor reverted.
- */
+     * Returns true if the previous change is committed and a quorum of {@code next} is active.
+     * Without that quorum, the change could be neither committed nor reverted.
+     */
     boolean canChangeTo(RaftMembership next, long now) {
         return mayChangeMembership() && isQuorumActive(next, now);
     }
 
     private boolean mayChangeMembership() {
-        return hasCommittedInTerm() && memberships.latestIndex() <= commitIndex && transferee == null;
+        return hasCommittedInTerm()
+                && memberships.latestIndex() <= commitIndex
+                && transferee == null;
     }
 
-    /**
- * Adds and removes progress trackers to match the latest membership.
- */
+    /** Adds and removes progress trackers to match the latest membership. */
     void updateFollowers(long now) {
         RaftMembership membership = memberships.latest();
         followers
                 .values()
-                .removeIf(tracked -> membership.find(tracked.member.id()).filter(tracked::tracks).isEmpty());
+                .removeIf(tracked ->
+                        membership.find(tracked.member.id()).filter(tracked::tracks).isEmpty());
         for (RaftMember member : membership.all()) {
             if (!member.id().equals(self)) {
-                followers.computeIfAbsent(member.id(), id -> newProgress(member, now)).member = member;
+                followers.computeIfAbsent(member.id(), id -> newProgress(member, now)).member =
+                        member;
             }
         }
     }
@@ -246,25 +252,25 @@ final class LeaderRole {
     }
 
     /**
- * Transfers leadership to the most up-to-date active voter. Called once this node is no longer a voter.
- */
+     * Transfers leadership to the most up-to-date active voter. Called once this node is no longer
+     * a voter.
+     */
     void transferToBestFollower(long now) {
         if (transferee == null) {
             followers.values().stream()
                     .filter(follower ->
-                            follower.member.isVoter() && now - follower.lastContactAt < electionTimeoutNanos)
+                            follower.member.isVoter()
+                                    && now - follower.lastContactAt < electionTimeoutNanos)
                     .max(Comparator.comparingLong(follower -> follower.matchIndex))
                     .ifPresent(follower -> transferLeadership(follower.member.id(), now));
         }
     }
 
-    /**
- * Sends the entries, heartbeats, snapshots and TimeoutNow that are due.
- */
+    /** Sends the entries, heartbeats, snapshots and TimeoutNow that are due. */
     void sendPending(long now) {
         boolean isReadPending = !isReadConfirmed(readSequence);
-        followers.forEach(
-                (id, follower) -> replicateTo(id, follower, isReadPending && needsReadHeartbeat(follower, now), now));
+        followers.forEach((id, follower) ->
+                replicateTo(id, follower, isReadPending && needsReadHeartbeat(follower, now), now));
         NodeName target = transferee;
         if (target != null) {
             FollowerProgress follower = followers.get(target);
@@ -276,9 +282,7 @@ final class LeaderRole {
         }
     }
 
-    /**
- * Returns the time at which the next message is due if no event arrives.
- */
+    /** Returns the time at which the next message is due if no event arrives. */
     long nextDeadline() {
         long deadline = Long.MAX_VALUE;
         boolean isReadPending = !isReadConfirmed(readSequence);
@@ -294,9 +298,7 @@ final class LeaderRole {
         return deadline;
     }
 
-    /**
- * Returns each follower's progress, for status reports.
- */
+    /** Returns each follower's progress, for status reports. */
     Map<NodeName, RaftStatus.Progress> progress(long now) {
         Map<NodeName, RaftStatus.Progress> progress = new HashMap<>();
         followers.forEach((id, follower) ->
@@ -310,8 +312,9 @@ final class LeaderRole {
     }
 
     /**
- * Returns true if a pending read needs a heartbeat to this follower. At first only the fastest quorum gets one.
- */
+     * Returns true if a pending read needs a heartbeat to this follower. At first only the fastest
+     * quorum gets one.
+     */
     private boolean needsReadHeartbeat(FollowerProgress follower, long now) {
         if (!canConfirmRead(follower)) {
             return false;
@@ -320,12 +323,14 @@ final class LeaderRole {
                 followers.values().stream()
                         .filter(other -> other.member.isVoter() && isFaster(other, follower, now))
                         .count();
-        return now - readStartedAt >= READ_BROADCAST_DELAY_NANOS || fasterVoters < memberships.latest().quorumSize() - 1;
+        return now - readStartedAt >= READ_BROADCAST_DELAY_NANOS
+                || fasterVoters < memberships.latest().quorumSize() - 1;
     }
 
     /**
- * Returns true if the follower is a voter and has been sent nothing since the last read started.
- */
+     * Returns true if the follower is a voter and has been sent nothing since the last read
+     * started.
+     */
     private boolean canConfirmRead(FollowerProgress follower) {
         return follower.member.isVoter() && follower.sentSequence <= readSequence;
     }
@@ -337,7 +342,8 @@ final class LeaderRole {
                 : !isInactive;
     }
 
-    private void replicateTo(NodeName id, FollowerProgress follower, boolean needsReadHeartbeat, long now) {
+    private void replicateTo(
+            NodeName id, FollowerProgress follower, boolean needsReadHeartbeat, long now) {
         if (follower.nextIndex <= log.base().index()) {
             sendSnapshot(id, follower, now);
             return;
@@ -359,10 +365,15 @@ final class LeaderRole {
         }
     }
 
-    private void sendAppendEntries(NodeName id, FollowerProgress follower, List<LogEntry> entries, long now) {
+    private void sendAppendEntries(
+            NodeName id, FollowerProgress follower, List<LogEntry> entries, long now) {
         long prevLogIndex = follower.nextIndex - 1;
         LogPosition position = new LogPosition(prevLogIndex, log.term(prevLogIndex));
-        sendRequest(id, follower, new RaftMessage.AppendEntries(term, ++lastSequence, position, entries, commitIndex), now);
+        sendRequest(
+                id,
+                follower,
+                new RaftMessage.AppendEntries(term, ++lastSequence, position, entries, commitIndex),
+                now);
         follower.sentCommitIndex = commitIndex;
     }
 
@@ -371,12 +382,16 @@ final class LeaderRole {
                 log.snapshot()
                         .orElseThrow(() ->
                                 new IllegalStateException(
-                                        "the log is compacted up to " + log.base() + " but has no snapshot"));
-        sendRequest(id, follower, new RaftMessage.InstallSnapshot(term, ++lastSequence, snapshot), now);
+                                        "the log is compacted up to "
+                                                + log.base()
+                                                + " but has no snapshot"));
+        sendRequest(
+                id, follower, new RaftMessage.InstallSnapshot(term, ++lastSequence, snapshot), now);
         follower.onSnapshotSent(snapshot.lastIncluded().index());
     }
 
-    private void sendRequest(NodeName id, FollowerProgress follower, RaftMessage message, long now) {
+    private void sendRequest(
+            NodeName id, FollowerProgress follower, RaftMessage message, long now) {
         follower.onSent(lastSequence, now);
         outbox.send(id, message);
     }

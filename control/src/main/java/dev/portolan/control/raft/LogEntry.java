@@ -1,29 +1,22 @@
 package dev.portolan.control.raft;
 
 /**
- * An entry of the Raft log. The payload is not copied and must not be modified. Compared by identity.
+ * An entry of the Raft log. The payload is not copied and must not be modified. Compared by
+ * identity.
  */
 public final class LogEntry {
-    /**
- * An upper bound on an entry's encoded size without its payload, on the wire or on disk.
- */
+    /** An upper bound on an entry's encoded size without its payload, on the wire or on disk. */
     public static final int OVERHEAD_BYTES = 32;
 
     /**
- * The entry type. The ordinals are part of the wire format, so do not reorder the constants.
- */
+     * The entry type. The ordinals are part of the wire format, so do not reorder the constants.
+     */
     public enum Kind {
-        /**
- * The empty entry that a leader appends at the start of its term.
- */
+        /** The empty entry that a leader appends at the start of its term. */
         NO_OP,
-        /**
- * A command for the state machine.
- */
+        /** A command for the state machine. */
         COMMAND,
-        /**
- * A new {@link RaftMembership}, effective as soon as the entry is appended.
- */
+        /** A new {@link RaftMembership}, effective as soon as the entry is appended. */
         CONF_CHANGE
     }
 
@@ -57,9 +50,7 @@ public final class LogEntry {
         return payload;
     }
 
-    /**
- * Returns the approximate encoded size.
- */
+    /** Returns the approximate encoded size. */
     public int sizeBytes() {
         return payload.length + OVERHEAD_BYTES;
     }

@@ -2,7 +2,5 @@ package dev.portolan.control.raft;
 
 import dev.portolan.model.control.NodeName;
 
-/**
- * A Raft message and its recipient.
- */
+/** A Raft message and its recipient. */
 public record OutboundMessage(NodeName to, RaftMessage message) {}

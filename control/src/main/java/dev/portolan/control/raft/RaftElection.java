@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The leader election part of {@link Raft}: terms, voting, PreVote, and the transitions between follower, candidate and leader. Not thread-safe.
+ * The leader election part of {@link Raft}: terms, voting, PreVote, and the transitions between
+ * follower, candidate and leader. Not thread-safe.
  */
 final class RaftElection {
     private final NodeName self;
@@ -55,23 +56,17 @@ final class RaftElection {
         }
     }
 
-    /**
- * Returns {@code currentTerm}.
- */
+    /** Returns {@code currentTerm}. */
     long term() {
         return hardState.currentTerm();
     }
 
-    /**
- * Returns the leader of the current term, or null if none is known.
- */
+    /** Returns the leader of the current term, or null if none is known. */
     @Nullable NodeName leader() {
         return leader;
     }
 
-    /**
- * Returns the leader's state, or null if this node is not the leader.
- */
+    /** Returns the leader's state, or null if this node is not the leader. */
     @Nullable LeaderRole leaderRole() {
         return leaderRole;
     }
@@ -81,22 +76,19 @@ final class RaftElection {
     }
 
     /**
- * Returns the voters that did not respond to the previous campaign. Empty while a leader is known.
- */
+     * Returns the voters that did not respond to the previous campaign. Empty while a leader is
+     * known.
+     */
     List<NodeName> unresponsiveVoters() {
         return leader == null ? unresponsiveVoters : List.of();
     }
 
-    /**
- * Returns the reason why this node was excluded from the cluster, or null if it was not.
- */
+    /** Returns the reason why this node was excluded from the cluster, or null if it was not. */
     @Nullable Reason exclusionReason() {
         return exclusionReason;
     }
 
-    /**
- * Returns the time at which the election timer expires.
- */
+    /** Returns the time at which the election timer expires. */
     long deadline() {
         return timer.deadline();
     }
@@ -104,20 +96,24 @@ final class RaftElection {
     // Voter
 
     /**
- * Handles a RequestVote or PreVote. While a leader is active the request is ignored, unless it is part of a leadership transfer.
- */
+     * Handles a RequestVote or PreVote. While a leader is active the request is ignored, unless it
+     * is part of a leadership transfer.
+     */
     void handleRequestVote(NodeName from, RaftMessage.RequestVote request, long now) {
         boolean isUpToDate = request.lastLog().compareTo(raftLog.last()) >= 0;
-        Optional<Reason> exclusion = memberships.exclusionReason(from, request.diskId(), raftLog.commitIndex());
+        Optional<Reason> exclusion =
+                memberships.exclusionReason(from, request.diskId(), raftLog.commitIndex());
         if (exclusion.isPresent()) {
-            outbox.send(from, new RaftMessage.Excluded(term(), raftLog.commitIndex(), exclusion.get()));
+            outbox.send(
+                    from, new RaftMessage.Excluded(term(), raftLog.commitIndex(), exclusion.get()));
             if (!isUpToDate) {
                 return;
             }
             // An up-to-date candidate may have been added by an entry that this node lacks.
         }
         boolean hasActiveLeader =
-                leaderRole != null || (leader != null && timer.isWithinTimeout(lastLeaderContactAt, now));
+                leaderRole != null
+                        || (leader != null && timer.isWithinTimeout(lastLeaderContactAt, now));
         if (hasActiveLeader && !request.leadershipTransfer()) {
             return;
         }
@@ -151,8 +147,9 @@ final class RaftElection {
     // Candidate
 
     /**
- * Starts a PreVote round if the election timer has expired. The responses also reveal whether this node has been removed.
- */
+     * Starts a PreVote round if the election timer has expired. The responses also reveal whether
+     * this node has been removed.
+     */
     void tick(long now) {
         if (!timer.isExpired(now)) {
             return;
@@ -167,11 +164,13 @@ final class RaftElection {
     }
 
     /**
- * Increments the term and starts an election, if this node is eligible.
- * @param leadershipTransfer true if the leader requested the election with TimeoutNow
- */
+     * Increments the term and starts an election, if this node is eligible.
+     *
+     * @param leadershipTransfer true if the leader requested the election with TimeoutNow
+     */
     void becomeCandidate(boolean leadershipTransfer, long now) {
-        if (raftLog.pendingSnapshot().isEmpty() && memberships.mayLead(self, diskId, raftLog.commitIndex())) {
+        if (raftLog.pendingSnapshot().isEmpty()
+                && memberships.mayLead(self, diskId, raftLog.commitIndex())) {
             resetTimer(now);
             hardState.save(term() + 1, Optional.of(self));
             outbox.discardAfterSync();
@@ -181,21 +180,28 @@ final class RaftElection {
 
     private void requestVotes(ElectionCampaign next, boolean leadershipTransfer, long now) {
         ElectionCampaign previous = campaign;
-        unresponsiveVoters = previous == null ? List.of() : previous.unresponsiveVoters(memberships.latest());
+        unresponsiveVoters =
+                previous == null ? List.of() : previous.unresponsiveVoters(memberships.latest());
         leader = null;
         campaign = next;
-        RaftMessage request = new RaftMessage.RequestVote(next.term(), raftLog.last(), next.isPreVote(), leadershipTransfer, diskId);
+        RaftMessage request =
+                new RaftMessage.RequestVote(
+                        next.term(), raftLog.last(), next.isPreVote(), leadershipTransfer, diskId);
         for (RaftMember member : memberships.latest().voters()) {
             if (!member.id().equals(self)) {
                 outbox.send(member.id(), request);
             }
         }
-        handleVoteResponse(self, new RaftMessage.RequestVoteResponse(next.term(), next.isPreVote(), true, diskId), now);
+        handleVoteResponse(
+                self,
+                new RaftMessage.RequestVoteResponse(next.term(), next.isPreVote(), true, diskId),
+                now);
     }
 
     /**
- * Counts a vote. Winning a PreVote round starts the election, and winning the election makes this node the leader.
- */
+     * Counts a vote. Winning a PreVote round starts the election, and winning the election makes
+     * this node the leader.
+     */
     void handleVoteResponse(NodeName from, RaftMessage.RequestVoteResponse vote, long now) {
         if (vote.term() > term() && !(vote.preVote() && vote.voteGranted())) {
             becomeFollower(vote.term(), now);
@@ -222,8 +228,9 @@ final class RaftElection {
     }
 
     /**
- * Appends the term's no-op entry. At bootstrap, also appends a membership that records each voter's disk ID.
- */
+     * Appends the term's no-op entry. At bootstrap, also appends a membership that records each
+     * voter's disk ID.
+     */
     private void becomeLeader(ElectionCampaign won, long now) {
         campaign = null;
         leader = self;
@@ -231,14 +238,21 @@ final class RaftElection {
         if (!memberships.latest().hasAllDiskIds()) {
             raftLog.append(term(), memberships.latest().withDiskIds(won.grantedVotes()));
         }
-        leaderRole = new LeaderRole(self, first, storage, memberships, timing, raftLog.commitIndex(), outbox, now);
+        leaderRole =
+                new LeaderRole(
+                        self,
+                        first,
+                        storage,
+                        memberships,
+                        timing,
+                        raftLog.commitIndex(),
+                        outbox,
+                        now);
     }
 
     // Follower
 
-    /**
- * Accepts the sender as the leader of {@code term}. Returns false if that term is stale.
- */
+    /** Accepts the sender as the leader of {@code term}. Returns false if that term is stale. */
     boolean acceptLeader(NodeName from, long term, long now) {
         if (term < term()) {
             return false;
@@ -268,18 +282,14 @@ final class RaftElection {
         timer.reset(now);
     }
 
-    /**
- * Records a contact that is reported late, unless a more recent one is known.
- */
+    /** Records a contact that is reported late, unless a more recent one is known. */
     void recordLeaderContactIfNewer(long contactAt) {
         if (contactAt > lastLeaderContactAt) {
             recordLeaderContact(contactAt);
         }
     }
 
-    /**
- * Steps down to a follower in {@code term}, with no known leader.
- */
+    /** Steps down to a follower in {@code term}, with no known leader. */
     void becomeFollower(long term, long now) {
         becomeFollower(term, Optional.empty(), now);
     }
@@ -301,9 +311,7 @@ final class RaftElection {
         resetTimer(now);
     }
 
-    /**
- * Steps down and marks this node as no longer a member.
- */
+    /** Steps down and marks this node as no longer a member. */
     void exclude(long term, Reason reason, long now) {
         becomeFollower(Math.max(term, term()), now);
         exclusionReason = reason;

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's Raft log: its storage, commit index and membership history. Implements the follower side of log replication (section 5.3 of the Raft paper), which appends where the logs match and truncates conflicting entries. Not thread-safe.
+ * A node's Raft log: its storage, commit index and membership history. Implements the follower side
+ * of log replication (section 5.3 of the Raft paper), which appends where the logs match and
+ * truncates conflicting entries. Not thread-safe.
  */
 final class RaftLog {
     private static final int SCAN_BATCH_BYTES = 1024 * 1024;
@@ -21,16 +23,19 @@ final class RaftLog {
     private RaftMessage.@Nullable InstallSnapshot pendingSnapshot;
 
     /**
- * Recovers the commit index and the memberships from storage.
- * @param initialMembership the membership to use if storage has none
- */
+     * Recovers the commit index and the memberships from storage.
+     *
+     * @param initialMembership the membership to use if storage has none
+     */
     RaftLog(LogStorage storage, RaftMembership initialMembership, long diskId) {
         this.storage = storage;
         this.diskId = diskId;
         Optional<RaftSnapshot> snapshot = storage.snapshot();
         long snapshotIndex = snapshot.map(stored -> stored.lastIncluded().index()).orElse(0L);
         this.memberships =
-                new MembershipHistory(snapshotIndex, snapshot.map(RaftSnapshot::membership).orElse(initialMembership));
+                new MembershipHistory(
+                        snapshotIndex,
+                        snapshot.map(RaftSnapshot::membership).orElse(initialMembership));
         for (long index = Math.max(snapshotIndex, storage.base().index()) + 1;
                 index <= storage.last().index(); ) {
             for (LogEntry entry : storage.read(index, SCAN_BATCH_BYTES)) {
@@ -38,7 +43,8 @@ final class RaftLog {
                 index = entry.index() + 1;
             }
         }
-        this.commitIndex = Math.max(snapshotIndex, Math.min(storage.commitIndex(), storage.last().index()));
+        this.commitIndex =
+                Math.max(snapshotIndex, Math.min(storage.commitIndex(), storage.last().index()));
     }
 
     MembershipHistory memberships() {
@@ -53,28 +59,26 @@ final class RaftLog {
         return commitIndex;
     }
 
-    /**
- * Returns an entry's index and term. The index must not precede the latest snapshot.
- */
+    /** Returns an entry's index and term. The index must not precede the latest snapshot. */
     LogPosition positionAt(long index) {
         return new LogPosition(index, storage.term(index));
     }
 
-    /**
- * Raises the commit index to {@code index}, which must be in this log.
- */
+    /** Raises the commit index to {@code index}, which must be in this log. */
     void commitTo(long index) {
         commitIndex = Math.max(commitIndex, index);
     }
 
     boolean contains(LogPosition entry) {
-        return entry.index() <= storage.last().index() && storage.term(entry.index()) == entry.term();
+        return entry.index() <= storage.last().index()
+                && storage.term(entry.index()) == entry.term();
     }
 
     /**
- * Appends new entries as leader.
- * @return the position of the first one
- */
+     * Appends new entries as leader.
+     *
+     * @return the position of the first one
+     */
     LogPosition append(long term, LogEntry.Kind kind, List<byte[]> payloads) {
         LogPosition first = new LogPosition(storage.last().index() + 1, term);
         List<LogEntry> entries = new ArrayList<>(payloads.size());
@@ -87,17 +91,16 @@ final class RaftLog {
         return first;
     }
 
-    /**
- * Appends a configuration change, which takes effect immediately.
- */
+    /** Appends a configuration change, which takes effect immediately. */
     LogPosition append(long term, RaftMembership next) {
         return append(term, LogEntry.Kind.CONF_CHANGE, List.of(RaftMembership.CODEC.encode(next)));
     }
 
     /**
- * Handles AppendEntries.
- * @return the response; a successful one may be sent only after the log is synced
- */
+     * Handles AppendEntries.
+     *
+     * @return the response; a successful one may be sent only after the log is synced
+     */
     RaftMessage.AppendEntriesResponse handle(RaftMessage.AppendEntries request) {
         LogPosition prevLog = request.prevLog();
         if (pendingSnapshot != null) {
@@ -108,38 +111,46 @@ final class RaftLog {
         if (prevLog.index() > storage.last().index()) {
             return reject(request, storage.last().index());
         }
-        if (prevLog.index() >= storage.base().index() && storage.term(prevLog.index()) != prevLog.term()) {
+        if (prevLog.index() >= storage.base().index()
+                && storage.term(prevLog.index()) != prevLog.term()) {
             return reject(request, lastIndexBeforeTermAt(prevLog.index()));
         }
         truncateAndAppend(request.entries());
         long matchIndex = prevLog.index() + request.entries().size();
         commitTo(Math.min(request.leaderCommit(), matchIndex));
-        return new RaftMessage.AppendEntriesResponse(request.term(), request.sequence(), true, matchIndex, diskId);
+        return new RaftMessage.AppendEntriesResponse(
+                request.term(), request.sequence(), true, matchIndex, diskId);
     }
 
     /**
- * Builds a rejection.
- * @param index the last index at which the logs may match
- */
-    private RaftMessage.AppendEntriesResponse reject(RaftMessage.AppendEntries request, long index) {
-        return new RaftMessage.AppendEntriesResponse(request.term(), request.sequence(), false, index, diskId);
+     * Builds a rejection.
+     *
+     * @param index the last index at which the logs may match
+     */
+    private RaftMessage.AppendEntriesResponse reject(
+            RaftMessage.AppendEntries request, long index) {
+        return new RaftMessage.AppendEntriesResponse(
+                request.term(), request.sequence(), false, index, diskId);
     }
 
     /**
- * Skips back over a conflicting term, so that the leader needs one round trip per term instead of one per entry.
- */
+     * Skips back over a conflicting term, so that the leader needs one round trip per term instead
+     * of one per entry.
+     */
     private long lastIndexBeforeTermAt(long index) {
         long term = storage.term(index);
         long candidate = index - 1;
-        while (candidate > Math.max(commitIndex, storage.base().index()) && storage.term(candidate) == term) {
+        while (candidate > Math.max(commitIndex, storage.base().index())
+                && storage.term(candidate) == term) {
             candidate--;
         }
         return candidate;
     }
 
     /**
- * Appends the entries that this log lacks. A conflicting suffix, which must be uncommitted, is truncated first.
- */
+     * Appends the entries that this log lacks. A conflicting suffix, which must be uncommitted, is
+     * truncated first.
+     */
     private void truncateAndAppend(List<LogEntry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             LogEntry entry = entries.get(i);
@@ -165,9 +176,11 @@ final class RaftLog {
     }
 
     /**
- * Handles InstallSnapshot.
- * @return a response to send after the next sync if the log already covers the snapshot, or empty if it must be installed first
- */
+     * Handles InstallSnapshot.
+     *
+     * @return a response to send after the next sync if the log already covers the snapshot, or
+     *     empty if it must be installed first
+     */
     Optional<RaftMessage.AppendEntriesResponse> handle(RaftMessage.InstallSnapshot request) {
         LogPosition last = request.snapshot().lastIncluded();
         if (last.index() <= commitIndex || contains(last)) {
@@ -180,16 +193,12 @@ final class RaftLog {
         return Optional.empty();
     }
 
-    /**
- * Returns the snapshot that awaits installation. AppendEntries is rejected in the meantime.
- */
+    /** Returns the snapshot that awaits installation. AppendEntries is rejected in the meantime. */
     Optional<RaftSnapshot> pendingSnapshot() {
         return Optional.ofNullable(pendingSnapshot).map(RaftMessage.InstallSnapshot::snapshot);
     }
 
-    /**
- * Resets the log to the pending snapshot, and returns the response for the leader.
- */
+    /** Resets the log to the pending snapshot, and returns the response for the leader. */
     Optional<RaftMessage.AppendEntriesResponse> onSnapshotInstalled() {
         RaftMessage.InstallSnapshot request = pendingSnapshot;
         if (request == null) {
@@ -208,6 +217,7 @@ final class RaftLog {
 
     private RaftMessage.AppendEntriesResponse acknowledge(RaftMessage.InstallSnapshot request) {
         long last = request.snapshot().lastIncluded().index();
-        return new RaftMessage.AppendEntriesResponse(request.term(), request.sequence(), true, last, diskId);
+        return new RaftMessage.AppendEntriesResponse(
+                request.term(), request.sequence(), true, last, diskId);
     }
 }

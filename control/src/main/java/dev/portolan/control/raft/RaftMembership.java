@@ -1,7 +1,7 @@
 package dev.portolan.control.raft;
 
-import dev.portolan.control.peer.WireFormatException;
 import dev.portolan.control.peer.WireCodec;
+import dev.portolan.control.peer.WireFormatException;
 import dev.portolan.control.peer.WireReader;
 import dev.portolan.control.peer.WireWriter;
 import dev.portolan.model.control.NodeAddress;
@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A Raft cluster configuration: the voters and learners, sorted by name. It is empty on a joining node until the leader replicates one.
+ * A Raft cluster configuration: the voters and learners, sorted by name. It is empty on a joining
+ * node until the leader replicates one.
  */
 public record RaftMembership(List<RaftMember> all) {
     public static final RaftMembership NONE = new RaftMembership(List.of());
@@ -26,9 +27,7 @@ public record RaftMembership(List<RaftMember> all) {
     private static final int MAX_MEMBERS = 16;
     private static final int MIN_ENCODED_MEMBER_BYTES = 16;
 
-    /**
- * The encoding used in log entries, snapshots and messages.
- */
+    /** The encoding used in log entries, snapshots and messages. */
     public static final WireCodec<RaftMembership> CODEC =
             new WireCodec<>("members", RaftMembership::write, RaftMembership::read);
 
@@ -46,9 +45,7 @@ public record RaftMembership(List<RaftMember> all) {
         }
     }
 
-    /**
- * Returns the membership for bootstrapping a cluster.
- */
+    /** Returns the membership for bootstrapping a cluster. */
     public static RaftMembership initial(Collection<NodeAddress> peers) {
         return new RaftMembership(peers.stream().map(RaftMember::initialVoter).toList());
     }
@@ -66,9 +63,7 @@ public record RaftMembership(List<RaftMember> all) {
         return find(id).filter(RaftMember::isVoter).isPresent();
     }
 
-    /**
- * Returns true if the node is a member and its disk ID matches.
- */
+    /** Returns true if the node is a member and its disk ID matches. */
     boolean contains(NodeName id, long diskId) {
         return find(id).filter(member -> member.matchesDisk(diskId)).isPresent();
     }
@@ -77,16 +72,12 @@ public record RaftMembership(List<RaftMember> all) {
         return all.stream().filter(RaftMember::isVoter).toList();
     }
 
-    /**
- * Returns the size of a majority of the voters.
- */
+    /** Returns the size of a majority of the voters. */
     public int quorumSize() {
         return voters().size() / 2 + 1;
     }
 
-    /**
- * Returns true if a majority of the voters satisfies the condition.
- */
+    /** Returns true if a majority of the voters satisfies the condition. */
     boolean hasQuorum(Predicate<RaftMember> condition) {
         int voters = 0;
         int matching = 0;
@@ -99,9 +90,7 @@ public record RaftMembership(List<RaftMember> all) {
         return matching > voters / 2;
     }
 
-    /**
- * Returns true if every voter's disk ID is recorded, which is the case after bootstrap.
- */
+    /** Returns true if every voter's disk ID is recorded, which is the case after bootstrap. */
     boolean hasAllDiskIds() {
         return voters().stream().noneMatch(member -> member.diskId() == RaftMember.UNKNOWN_DISK);
     }
@@ -118,8 +107,9 @@ public record RaftMembership(List<RaftMember> all) {
     }
 
     /**
- * Returns true if {@code next} is a safe single change: it removes at most one voter and adds none, so every old quorum overlaps every new one.
- */
+     * Returns true if {@code next} is a safe single change: it removes at most one voter and adds
+     * none, so every old quorum overlaps every new one.
+     */
     boolean canChangeTo(RaftMembership next) {
         List<RaftMember> nextVoters = next.voters();
         return !next.equals(this)
@@ -134,9 +124,7 @@ public record RaftMembership(List<RaftMember> all) {
                 .isPresent();
     }
 
-    /**
- * Returns a copy with the member added, replacing any member of the same name.
- */
+    /** Returns a copy with the member added, replacing any member of the same name. */
     public RaftMembership with(RaftMember member) {
         List<RaftMember> changed = new ArrayList<>(without(member.id()).all);
         changed.add(member);
@@ -165,7 +153,8 @@ public record RaftMembership(List<RaftMember> all) {
         }
         List<RaftMember> membership = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            NodeAddress peer = new NodeAddress(new NodeName(in.readString()), in.readString(), in.readInt());
+            NodeAddress peer =
+                    new NodeAddress(new NodeName(in.readString()), in.readString(), in.readInt());
             membership.add(new RaftMember(peer, in.readBoolean(), in.readLong()));
         }
         return new RaftMembership(membership);

@@ -8,13 +8,9 @@ import dev.portolan.control.raft.RaftMessage.Excluded.Reason;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The wire encoding of a {@link RaftMessage}. Never reuse a type code.
- */
+/** The wire encoding of a {@link RaftMessage}. Never reuse a type code. */
 public final class RaftMessageCodec {
-    /**
- * The size limit of one message. The leader splits entries across messages as needed.
- */
+    /** The size limit of one message. The leader splits entries across messages as needed. */
     public static final int MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
     public static final WireCodec<RaftMessage> CODEC =
@@ -29,9 +25,7 @@ public final class RaftMessageCodec {
     private static final int EXCLUDED = 7;
     private static final int RECEIVE_IN_PROGRESS = 8;
 
-    /**
- * The size of an entry's kind, term and payload length.
- */
+    /** The size of an entry's kind, term and payload length. */
     private static final int MIN_ENTRY_BYTES = 1 + Long.BYTES + Integer.BYTES;
 
     private RaftMessageCodec() {}
@@ -105,20 +99,36 @@ public final class RaftMessageCodec {
         long term = in.readNonNegativeLong();
         return switch (tag) {
             case REQUEST_VOTE ->
-                    new RaftMessage.RequestVote(term, readPosition(in), in.readBoolean(), in.readBoolean(), in.readLong());
-            case REQUEST_VOTE_RESPONSE -> new RaftMessage.RequestVoteResponse(term, in.readBoolean(), in.readBoolean(), in.readLong());
+                    new RaftMessage.RequestVote(
+                            term,
+                            readPosition(in),
+                            in.readBoolean(),
+                            in.readBoolean(),
+                            in.readLong());
+            case REQUEST_VOTE_RESPONSE ->
+                    new RaftMessage.RequestVoteResponse(
+                            term, in.readBoolean(), in.readBoolean(), in.readLong());
             case APPEND_ENTRIES -> readAppendEntries(in, term);
             case APPEND_ENTRIES_RESPONSE ->
-                    new RaftMessage.AppendEntriesResponse(term, in.readNonNegativeLong(), in.readBoolean(), in.readNonNegativeLong(), in.readLong());
+                    new RaftMessage.AppendEntriesResponse(
+                            term,
+                            in.readNonNegativeLong(),
+                            in.readBoolean(),
+                            in.readNonNegativeLong(),
+                            in.readLong());
             case RECEIVE_IN_PROGRESS -> new RaftMessage.ReceiveInProgress(term, in.readLong());
             case INSTALL_SNAPSHOT ->
                     new RaftMessage.InstallSnapshot(
                             term,
                             in.readNonNegativeLong(),
                             new RaftSnapshot(
-                                    readPosition(in), RaftMembership.CODEC.decode(in.readBytes()), in.readBytes()));
+                                    readPosition(in),
+                                    RaftMembership.CODEC.decode(in.readBytes()),
+                                    in.readBytes()));
             case TIMEOUT_NOW -> new RaftMessage.TimeoutNow(term);
-            case EXCLUDED -> new RaftMessage.Excluded(term, in.readNonNegativeLong(), in.readEnum(Reason.values()));
+            case EXCLUDED ->
+                    new RaftMessage.Excluded(
+                            term, in.readNonNegativeLong(), in.readEnum(Reason.values()));
             default -> throw in.malformed("unknown message type " + tag);
         };
     }

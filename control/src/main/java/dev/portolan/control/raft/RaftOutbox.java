@@ -5,15 +5,11 @@ import dev.portolan.model.control.NodeName;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A buffer for outbound messages, drained by each {@link Raft#tick}. Not thread-safe.
- */
+/** A buffer for outbound messages, drained by each {@link Raft#tick}. Not thread-safe. */
 final class RaftOutbox {
     private final List<OutboundMessage> immediate = new ArrayList<>();
 
-    /**
- * Acknowledgements that may be sent only once the log is durable.
- */
+    /** Acknowledgements that may be sent only once the log is durable. */
     private final List<OutboundMessage> afterSync = new ArrayList<>();
 
     void send(NodeName to, RaftMessage message) {
@@ -25,8 +21,9 @@ final class RaftOutbox {
     }
 
     /**
- * Drops the unsent acknowledgements when the term changes, because their entries may be truncated.
- */
+     * Drops the unsent acknowledgements when the term changes, because their entries may be
+     * truncated.
+     */
     void discardAfterSync() {
         afterSync.clear();
     }
@@ -36,9 +33,7 @@ final class RaftOutbox {
         afterSync.clear();
     }
 
-    /**
- * Removes and returns all buffered messages.
- */
+    /** Removes and returns all buffered messages. */
     ReadyMessages drain() {
         ReadyMessages ready = new ReadyMessages(immediate, afterSync);
         clear();

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 /**
  * A point-in-time view of one node's Raft state.
+ *
  * @param leader the known leader, which may be this node
  * @param commitIndex the highest index known to be committed
  * @param membershipIndex the log index at which the membership took effect
@@ -26,9 +27,7 @@ public record RaftStatus(
         progress = Map.copyOf(progress);
     }
 
-    /**
- * The Raft server state. A node in a PreVote round counts as a candidate.
- */
+    /** The Raft server state. A node in a PreVote round counts as a candidate. */
     public enum Role {
         FOLLOWER,
         CANDIDATE,
@@ -36,11 +35,13 @@ public record RaftStatus(
     }
 
     /**
- * A follower's replication progress.
- * @param matchIndex the highest index known to be durable on the follower
- * @param sinceContactNanos the time since the last contact
- * @param appendLatencyNanos the average time to replicate entries, including network and fsync, or 0 if not yet measured
- */
+     * A follower's replication progress.
+     *
+     * @param matchIndex the highest index known to be durable on the follower
+     * @param sinceContactNanos the time since the last contact
+     * @param appendLatencyNanos the average time to replicate entries, including network and fsync,
+     *     or 0 if not yet measured
+     */
     public record Progress(long matchIndex, long sinceContactNanos, long appendLatencyNanos) {
         public Progress(long matchIndex, long sinceContactNanos) {
             this(matchIndex, sinceContactNanos, 0);

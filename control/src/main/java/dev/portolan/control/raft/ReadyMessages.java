@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The messages that the driver must send after {@link Raft#tick}.
+ *
  * @param immediate messages to send right away
  * @param afterSync messages to send only after the log has been synced
  */

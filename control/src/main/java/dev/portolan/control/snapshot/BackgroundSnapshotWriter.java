@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Writes snapshots one at a time on a background thread, while the state machine continues. Keeps the two newest files, because the log may still refer to the older one. Thread-safe.
+ * Writes snapshots one at a time on a background thread, while the state machine continues. Keeps
+ * the two newest files, because the log may still refer to the older one. Thread-safe.
  */
 public final class BackgroundSnapshotWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundSnapshotWriter.class);
@@ -23,8 +24,8 @@ public final class BackgroundSnapshotWriter implements AutoCloseable {
     private final SnapshotDirectory files;
 
     /**
- * A platform thread, because encoding a large state would occupy a carrier of virtual threads.
- */
+     * A platform thread, because encoding a large state would occupy a carrier of virtual threads.
+     */
     private final ExecutorService executor =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("snapshot-writer").factory());
@@ -38,17 +39,21 @@ public final class BackgroundSnapshotWriter implements AutoCloseable {
     }
 
     /**
- * Queues a snapshot and returns immediately.
- * @param content writes an immutable value
- */
+     * Queues a snapshot and returns immediately.
+     *
+     * @param content writes an immutable value
+     */
     public synchronized void submit(LogIndex index, SnapshotDirectory.ContentWriter content) {
-        latestWrite = latestWrite.handleAsync((previous, failure) -> write(index, content), executor);
+        latestWrite =
+                latestWrite.handleAsync((previous, failure) -> write(index, content), executor);
     }
 
     /**
- * Waits until the latest submitted snapshot is on disk. The log must not be compacted before this returns.
- * @throws SnapshotException if the write failed or timed out
- */
+     * Waits until the latest submitted snapshot is on disk. The log must not be compacted before
+     * this returns.
+     *
+     * @throws SnapshotException if the write failed or timed out
+     */
     public void awaitWritten(Duration timeout) {
         CompletableFuture<LogIndex> pending;
         synchronized (this) {
@@ -68,7 +73,8 @@ public final class BackgroundSnapshotWriter implements AutoCloseable {
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SnapshotException("interrupted while waiting for a snapshot to be written", e);
+            throw new SnapshotException(
+                    "interrupted while waiting for a snapshot to be written", e);
         }
     }
 

@@ -14,9 +14,10 @@ public final class SnapshotClient implements SnapshotSource {
     private final UnaryOperator<byte[]> rpc;
 
     /**
- * @param node the peer's name, for error messages
- * @param rpc sends a request to the peer's {@link SnapshotServer} and returns the response; must time out and throw {@link SnapshotException} if none arrives
- */
+     * @param node the peer's name, for error messages
+     * @param rpc sends a request to the peer's {@link SnapshotServer} and returns the response;
+     *     must time out and throw {@link SnapshotException} if none arrives
+     */
     public SnapshotClient(String node, UnaryOperator<byte[]> rpc) {
         this.node = node;
         this.rpc = rpc;
@@ -45,6 +46,11 @@ public final class SnapshotClient implements SnapshotSource {
 
     private SnapshotException failure(Message response) {
         return new SnapshotException(
-                "cannot fetch a snapshot from node " + node + ": " + (response instanceof SnapshotMessages.ErrorResponse errorResponse ? errorResponse.reason() : response));
+                "cannot fetch a snapshot from node "
+                        + node
+                        + ": "
+                        + (response instanceof SnapshotMessages.ErrorResponse errorResponse
+                                ? errorResponse.reason()
+                                : response));
     }
 }

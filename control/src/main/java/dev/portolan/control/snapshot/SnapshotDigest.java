@@ -4,9 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/**
- * An incremental SHA-256 hash of a snapshot's content. Single-use and not thread-safe.
- */
+/** An incremental SHA-256 hash of a snapshot's content. Single-use and not thread-safe. */
 final class SnapshotDigest {
     private final MessageDigest sha256;
 

@@ -2,8 +2,8 @@ package dev.portolan.control.snapshot;
 
 import dev.portolan.control.disk.Disk;
 import dev.portolan.control.disk.DiskFile;
-import dev.portolan.control.disk.LocalDisk;
 import dev.portolan.control.disk.IncrementalSyncWriter;
+import dev.portolan.control.disk.LocalDisk;
 import dev.portolan.control.log.LogIndex;
 
 import org.slf4j.Logger;
@@ -22,8 +22,9 @@ import java.util.function.Function;
 
 /**
  * The snapshot files in a node's data directory, keyed by their last included log index.
- * 
- * <p>Writes are atomic and survive power failures: a temporary file is written, synced and renamed, and then the directory is synced. Thread-safe.
+ *
+ * <p>Writes are atomic and survive power failures: a temporary file is written, synced and renamed,
+ * and then the directory is synced. Thread-safe.
  */
 public final class SnapshotDirectory implements SnapshotSource {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
@@ -36,9 +37,7 @@ public final class SnapshotDirectory implements SnapshotSource {
     // guarded by this
     private final TreeSet<LogIndex> completeIndexes = new TreeSet<>();
 
-    /**
- * A callback that writes the content of a snapshot.
- */
+    /** A callback that writes the content of a snapshot. */
     public interface ContentWriter {
         void writeTo(OutputStream target) throws IOException;
     }
@@ -61,9 +60,10 @@ public final class SnapshotDirectory implements SnapshotSource {
     }
 
     /**
- * Opens a directory, creating it if necessary, and deletes temporary files left by a crash.
- * @throws UncheckedIOException if the directory cannot be used
- */
+     * Opens a directory, creating it if necessary, and deletes temporary files left by a crash.
+     *
+     * @throws UncheckedIOException if the directory cannot be used
+     */
     public static SnapshotDirectory open(Path directory) {
         try {
             return new SnapshotDirectory(LocalDisk.at(directory), SnapshotFormat.CHUNK_BYTES);
@@ -72,17 +72,17 @@ public final class SnapshotDirectory implements SnapshotSource {
         }
     }
 
-    /**
- * Returns the indexes of the complete snapshots in ascending order.
- */
+    /** Returns the indexes of the complete snapshots in ascending order. */
     public synchronized List<LogIndex> indexes() {
         return List.copyOf(completeIndexes);
     }
 
     /**
- * Writes a snapshot durably. Does nothing if one exists at this index, because the content would be identical.
- * @throws SnapshotException if the write fails
- */
+     * Writes a snapshot durably. Does nothing if one exists at this index, because the content
+     * would be identical.
+     *
+     * @throws SnapshotException if the write fails
+     */
     public void write(LogIndex index, ContentWriter content) {
         if (contains(index)) {
             return;
@@ -103,7 +103,10 @@ public final class SnapshotDirectory implements SnapshotSource {
         } catch (IOException | UncheckedIOException e) {
             SnapshotException failure =
                     new SnapshotException(
-                            disk.describe(tempName) + " cannot be written (" + e.getMessage() + "): free up space or move the data directory to another disk",
+                            disk.describe(tempName)
+                                    + " cannot be written ("
+                                    + e.getMessage()
+                                    + "): free up space or move the data directory to another disk",
                             e);
             deleteTempFile(tempName, failure);
             throw failure;
@@ -117,9 +120,10 @@ public final class SnapshotDirectory implements SnapshotSource {
     }
 
     /**
- * Decodes a snapshot with {@code reader}, which must consume all content.
- * @throws SnapshotException if the snapshot is missing, damaged or in an unsupported format
- */
+     * Decodes a snapshot with {@code reader}, which must consume all content.
+     *
+     * @throws SnapshotException if the snapshot is missing, damaged or in an unsupported format
+     */
     public <T> T read(LogIndex index, Function<InputStream, T> reader) {
         return withReader(
                 index,
@@ -128,16 +132,15 @@ public final class SnapshotDirectory implements SnapshotSource {
                         T value = reader.apply(content);
                         // Reaching the end of the stream verifies the digest.
                         if (content.read() >= 0) {
-                            throw errorContextOf(index).damaged("has trailing data after the state");
+                            throw errorContextOf(index)
+                                    .damaged("has trailing data after the state");
                         }
                         return value;
                     }
                 });
     }
 
-    /**
- * Verifies all checksums of a snapshot and returns its manifest.
- */
+    /** Verifies all checksums of a snapshot and returns its manifest. */
     public SnapshotManifest verify(LogIndex index) {
         return withReader(
                 index,
@@ -163,13 +166,12 @@ public final class SnapshotDirectory implements SnapshotSource {
         return withReader(index, file -> file.readChunk(number));
     }
 
-    /**
- * Deletes the snapshots older than the one at {@code index}, which must exist.
- */
+    /** Deletes the snapshots older than the one at {@code index}, which must exist. */
     public void removeBefore(LogIndex index) {
         if (!contains(index)) {
             throw new IllegalStateException(
-                    "cannot delete older snapshots: there is no snapshot at index " + index.value());
+                    "cannot delete older snapshots: there is no snapshot at index "
+                            + index.value());
         }
         List<LogIndex> obsolete;
         synchronized (this) {
@@ -182,8 +184,7 @@ public final class SnapshotDirectory implements SnapshotSource {
             }
             disk.syncDirectory();
         } catch (IOException e) {
-            throw new SnapshotException(
-                    "cannot delete old snapshots in " + disk.describe(""), e);
+            throw new SnapshotException("cannot delete old snapshots in " + disk.describe(""), e);
         }
     }
 
@@ -207,13 +208,16 @@ public final class SnapshotDirectory implements SnapshotSource {
 
     private <T> T withReader(LogIndex index, ReaderAction<T> action) {
         if (!contains(index)) {
-            throw new SnapshotException("there is no snapshot at index " + index.value() + " on this node");
+            throw new SnapshotException(
+                    "there is no snapshot at index " + index.value() + " on this node");
         }
         SnapshotErrorContext errorContext = errorContextOf(index);
         try (DiskFile diskFile = disk.open(fileName(index))) {
             SnapshotFileReader file = SnapshotFileReader.open(diskFile, errorContext);
             if (!file.manifest().index().equals(index)) {
-                throw errorContext.damaged("does not match its name: the header has index " + file.manifest().index().value());
+                throw errorContext.damaged(
+                        "does not match its name: the header has index "
+                                + file.manifest().index().value());
             }
             return action.run(file);
         } catch (IOException e) {

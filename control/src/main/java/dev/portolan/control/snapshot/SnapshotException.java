@@ -1,7 +1,8 @@
 package dev.portolan.control.snapshot;
 
 /**
- * A failure to write, read or fetch a snapshot. The message names the snapshot, the cause and the remedy.
+ * A failure to write, read or fetch a snapshot. The message names the snapshot, the cause and the
+ * remedy.
  */
 public final class SnapshotException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -8,7 +8,8 @@ import org.slf4j.LoggerFactory;
 import java.util.Optional;
 
 /**
- * Downloads a peer's snapshot chunk by chunk, verifies it, and stores it like a locally written one.
+ * Downloads a peer's snapshot chunk by chunk, verifies it, and stores it like a locally written
+ * one.
  */
 public final class SnapshotFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetcher.class);
@@ -20,10 +21,12 @@ public final class SnapshotFetcher {
     }
 
     /**
- * Fetches the source's newest snapshot if its index is at least {@code minIndex}.
- * @return the snapshot's index, or empty if the source has no such snapshot
- * @throws SnapshotException if the source does not respond or the data does not match the manifest; the partial file is removed
- */
+     * Fetches the source's newest snapshot if its index is at least {@code minIndex}.
+     *
+     * @return the snapshot's index, or empty if the source has no such snapshot
+     * @throws SnapshotException if the source does not respond or the data does not match the
+     *     manifest; the partial file is removed
+     */
     public Optional<LogIndex> fetch(LogIndex minIndex, SnapshotSource source) {
         Optional<SnapshotManifest> newest = source.newestManifest(minIndex);
         newest.ifPresent(manifest -> fetch(manifest, source));
@@ -39,14 +42,23 @@ public final class SnapshotFetcher {
                         byte[] chunk = source.readChunk(manifest.index(), number);
                         if (chunk.length != manifest.chunkLength(number)) {
                             throw new SnapshotException(
-                                    "chunk " + number + " of the snapshot at index " + manifest.index().value() + " has " + chunk.length + " bytes, expected " + manifest.chunkLength(number));
+                                    "chunk "
+                                            + number
+                                            + " of the snapshot at index "
+                                            + manifest.index().value()
+                                            + " has "
+                                            + chunk.length
+                                            + " bytes, expected "
+                                            + manifest.chunkLength(number));
                         }
                         digest.update(chunk);
                         target.write(chunk);
                     }
                     if (!digest.finishHex().equals(manifest.digest())) {
                         throw new SnapshotException(
-                                "the fetched snapshot at index " + manifest.index().value() + " does not match the digest in its manifest");
+                                "the fetched snapshot at index "
+                                        + manifest.index().value()
+                                        + " does not match the digest in its manifest");
                     }
                 });
         LOG.info(

@@ -8,30 +8,35 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A reader for one snapshot file that returns only data whose checksum it has verified. Not thread-safe.
+ * A reader for one snapshot file that returns only data whose checksum it has verified. Not
+ * thread-safe.
  */
 final class SnapshotFileReader implements AutoCloseable {
     private final DiskFile file;
     private final SnapshotErrorContext errorContext;
     private final SnapshotManifest manifest;
 
-    private SnapshotFileReader(DiskFile file, SnapshotErrorContext errorContext, SnapshotManifest manifest) {
+    private SnapshotFileReader(
+            DiskFile file, SnapshotErrorContext errorContext, SnapshotManifest manifest) {
         this.file = file;
         this.errorContext = errorContext;
         this.manifest = manifest;
     }
 
     /**
- * Validates the file's header, trailer and size.
- * @throws SnapshotException if the file is damaged or in an unsupported format
- */
-    static SnapshotFileReader open(DiskFile file, SnapshotErrorContext errorContext) throws IOException {
+     * Validates the file's header, trailer and size.
+     *
+     * @throws SnapshotException if the file is damaged or in an unsupported format
+     */
+    static SnapshotFileReader open(DiskFile file, SnapshotErrorContext errorContext)
+            throws IOException {
         long size = file.size();
         if (size < SnapshotFormat.HEADER_BYTES + SnapshotFormat.TRAILER_BYTES) {
             throw errorContext.damaged("is too short (" + size + " bytes)");
         }
         SnapshotFormat.Header header =
-                SnapshotFormat.readHeader(readRange(file, 0, SnapshotFormat.HEADER_BYTES), errorContext);
+                SnapshotFormat.readHeader(
+                        readRange(file, 0, SnapshotFormat.HEADER_BYTES), errorContext);
         ByteBuffer trailer =
                 readRange(file, size - SnapshotFormat.TRAILER_BYTES, SnapshotFormat.TRAILER_BYTES);
         SnapshotManifest manifest;
@@ -51,13 +56,18 @@ final class SnapshotFileReader implements AutoCloseable {
     }
 
     /**
- * Returns the content of a chunk.
- * @throws SnapshotException if the chunk does not exist or is damaged
- */
+     * Returns the content of a chunk.
+     *
+     * @throws SnapshotException if the chunk does not exist or is damaged
+     */
     byte[] readChunk(int number) throws IOException {
         if (number < 0 || number >= manifest.chunks()) {
             throw new SnapshotException(
-                    errorContext + " has chunks 0 to " + (manifest.chunks() - 1) + ", not " + number);
+                    errorContext
+                            + " has chunks 0 to "
+                            + (manifest.chunks() - 1)
+                            + ", not "
+                            + number);
         }
         long offset = SnapshotFormat.chunkOffset(number, manifest.chunkBytes());
         int length = manifest.chunkLength(number);
@@ -84,8 +94,9 @@ final class SnapshotFileReader implements AutoCloseable {
     }
 
     /**
- * Returns a stream of the content that verifies each chunk before returning it, and the digest at the end.
- */
+     * Returns a stream of the content that verifies each chunk before returning it, and the digest
+     * at the end.
+     */
     InputStream content() {
         return new VerifyingStream();
     }
@@ -129,9 +140,7 @@ final class SnapshotFileReader implements AutoCloseable {
             return count;
         }
 
-        /**
- * Loads the next chunk if necessary. Returns false at the end of the content.
- */
+        /** Loads the next chunk if necessary. Returns false at the end of the content. */
         private boolean fill() throws IOException {
             if (!chunk.hasRemaining() && nextChunk < manifest.chunks()) {
                 byte[] content = readChunk(nextChunk);

@@ -9,8 +9,10 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of a snapshot file. Numbers are big-endian, and each section has its own checksum. All chunks but the last have the size given in the header, so a chunk's offset follows from its number. Equal states at the same index produce identical files.
- * 
+ * The layout of a snapshot file. Numbers are big-endian, and each section has its own checksum. All
+ * chunks but the last have the size given in the header, so a chunk's offset follows from its
+ * number. Equal states at the same index produce identical files.
+ *
  * <pre>
  * header   "PTLNSNAP"  format:4  chunk bytes:4  index:8            crc32c:4
  * chunk    number:4  length:4  crc32c:4  content
@@ -42,9 +44,10 @@ final class SnapshotFormat {
     }
 
     /**
- * A decoded file header.
- * @param chunkBytes the content size of every chunk but the last
- */
+     * A decoded file header.
+     *
+     * @param chunkBytes the content size of every chunk but the last
+     */
     record Header(LogIndex index, int chunkBytes) {}
 
     static Header readHeader(ByteBuffer header, SnapshotErrorContext errorContext) {
@@ -62,7 +65,8 @@ final class SnapshotFormat {
         int chunkBytes = header.getInt();
         long index = header.getLong();
         if (index < 0 || chunkBytes < 1 || chunkBytes > MAX_CHUNK_BYTES) {
-            throw errorContext.damaged("has an invalid header with chunk size " + chunkBytes + " and index " + index);
+            throw errorContext.damaged(
+                    "has an invalid header with chunk size " + chunkBytes + " and index " + index);
         }
         return new Header(new LogIndex(index), chunkBytes);
     }
@@ -75,9 +79,7 @@ final class SnapshotFormat {
                 .flip();
     }
 
-    /**
- * Returns the CRC32C of a chunk's number, length and content.
- */
+    /** Returns the CRC32C of a chunk's number, length and content. */
     static int chunkChecksum(int number, ByteBuffer content) {
         CRC32C crc = new CRC32C();
         crc.update(
@@ -99,7 +101,8 @@ final class SnapshotFormat {
         return appendChecksum(trailer);
     }
 
-    static SnapshotManifest readTrailer(ByteBuffer trailer, Header header, SnapshotErrorContext errorContext) {
+    static SnapshotManifest readTrailer(
+            ByteBuffer trailer, Header header, SnapshotErrorContext errorContext) {
         verifySection(trailer, TRAILER_MAGIC, errorContext, "has no valid snapshot trailer");
         int chunks = trailer.getInt();
         long bytes = trailer.getLong();
@@ -117,11 +120,13 @@ final class SnapshotFormat {
         return HEADER_BYTES + (long) chunk * (CHUNK_HEADER_BYTES + chunkBytes);
     }
 
-    private static void verifySection(ByteBuffer section, byte[] magic, SnapshotErrorContext errorContext, String problem) {
+    private static void verifySection(
+            ByteBuffer section, byte[] magic, SnapshotErrorContext errorContext, String problem) {
         byte[] actualMagic = new byte[magic.length];
         section.get(actualMagic);
         boolean magicMatches = Arrays.equals(actualMagic, magic);
-        if (!magicMatches || section.getInt(section.limit() - Integer.BYTES) != sectionChecksum(section)) {
+        if (!magicMatches
+                || section.getInt(section.limit() - Integer.BYTES) != sectionChecksum(section)) {
             throw errorContext.damaged(problem);
         }
     }

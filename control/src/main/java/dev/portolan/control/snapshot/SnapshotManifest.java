@@ -4,6 +4,7 @@ import dev.portolan.control.log.LogIndex;
 
 /**
  * The size, chunking and digest of a snapshot, used to download and verify it.
+ *
  * @param index the last log entry included
  * @param chunkBytes the content size of every chunk but the last
  * @param bytes the total content size
@@ -17,20 +18,21 @@ public record SnapshotManifest(
                 || bytes < 0
                 || chunks != (bytes + chunkBytes - 1) / chunkBytes) {
             throw new IllegalArgumentException(
-                    "invalid manifest: " + chunks + " chunks of " + chunkBytes + " bytes for a total of " + bytes);
+                    "invalid manifest: "
+                            + chunks
+                            + " chunks of "
+                            + chunkBytes
+                            + " bytes for a total of "
+                            + bytes);
         }
     }
 
-    /**
- * Returns the number of content bytes in a chunk.
- */
+    /** Returns the number of content bytes in a chunk. */
     int chunkLength(int chunk) {
         return (int) Math.min(chunkBytes, bytes - (long) chunk * chunkBytes);
     }
 
-    /**
- * Returns the size of the file, including headers and trailer.
- */
+    /** Returns the size of the file, including headers and trailer. */
     long fileBytes() {
         return SnapshotFormat.HEADER_BYTES
                 + bytes

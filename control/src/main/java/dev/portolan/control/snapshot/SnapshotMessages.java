@@ -8,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * The wire protocol for snapshot downloads. A message is a format version, a tag and big-endian fields. Any change needs a new version; a node responds to an unknown version with {@link ErrorResponse}.
+ * The wire protocol for snapshot downloads. A message is a format version, a tag and big-endian
+ * fields. Any change needs a new version; a node responds to an unknown version with {@link
+ * ErrorResponse}.
  */
 final class SnapshotMessages {
     private static final byte FORMAT = 1;
@@ -21,14 +23,10 @@ final class SnapshotMessages {
 
     sealed interface Message {}
 
-    /**
- * The request for {@link SnapshotSource#newestManifest}.
- */
+    /** The request for {@link SnapshotSource#newestManifest}. */
     record ManifestRequest(LogIndex minIndex) implements Message {}
 
-    /**
- * The request for {@link SnapshotSource#readChunk}.
- */
+    /** The request for {@link SnapshotSource#readChunk}. */
     record ChunkRequest(LogIndex index, int number) implements Message {}
 
     record ManifestResponse(SnapshotManifest manifest) implements Message {}
@@ -46,7 +44,8 @@ final class SnapshotMessages {
         ByteBuffer bytes =
                 switch (message) {
                     case ManifestRequest manifestRequest ->
-                            buffer(MANIFEST_REQUEST, Long.BYTES).putLong(manifestRequest.minIndex().value());
+                            buffer(MANIFEST_REQUEST, Long.BYTES)
+                                    .putLong(manifestRequest.minIndex().value());
                     case ChunkRequest chunk ->
                             buffer(CHUNK_REQUEST, Long.BYTES + Integer.BYTES)
                                     .putLong(chunk.index().value())
@@ -54,7 +53,8 @@ final class SnapshotMessages {
                     case ManifestResponse manifestResponse -> manifest(manifestResponse.manifest());
                     case NotFoundResponse notFound -> buffer(NOT_FOUND_RESPONSE, 0);
                     case ChunkResponse chunkResponse ->
-                            buffer(CHUNK_RESPONSE, chunkResponse.bytes().length).put(chunkResponse.bytes());
+                            buffer(CHUNK_RESPONSE, chunkResponse.bytes().length)
+                                    .put(chunkResponse.bytes());
                     case ErrorResponse errorResponse -> {
                         byte[] reason = errorResponse.reason().getBytes(StandardCharsets.UTF_8);
                         yield buffer(ERROR_RESPONSE, reason.length).put(reason);
@@ -64,9 +64,10 @@ final class SnapshotMessages {
     }
 
     /**
- * Decodes a message.
- * @throws SnapshotException if it is malformed or unknown to this version
- */
+     * Decodes a message.
+     *
+     * @throws SnapshotException if it is malformed or unknown to this version
+     */
     static Message decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
@@ -82,10 +83,9 @@ final class SnapshotMessages {
                 case MANIFEST_RESPONSE -> new ManifestResponse(manifest(in));
                 case NOT_FOUND_RESPONSE -> new NotFoundResponse();
                 case CHUNK_RESPONSE -> new ChunkResponse(remainingBytes(in));
-                case ERROR_RESPONSE -> new ErrorResponse(new String(remainingBytes(in), StandardCharsets.UTF_8));
-                default ->
-                        throw new SnapshotException(
-                                "unknown snapshot message tag " + tag);
+                case ERROR_RESPONSE ->
+                        new ErrorResponse(new String(remainingBytes(in), StandardCharsets.UTF_8));
+                default -> throw new SnapshotException("unknown snapshot message tag " + tag);
             };
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new SnapshotException("malformed snapshot message", e);
@@ -93,7 +93,9 @@ final class SnapshotMessages {
     }
 
     private static ByteBuffer manifest(SnapshotManifest manifest) {
-        return buffer(MANIFEST_RESPONSE, 2 * Long.BYTES + 2 * Integer.BYTES + SnapshotFormat.DIGEST_BYTES)
+        return buffer(
+                        MANIFEST_RESPONSE,
+                        2 * Long.BYTES + 2 * Integer.BYTES + SnapshotFormat.DIGEST_BYTES)
                 .putLong(manifest.index().value())
                 .putInt(manifest.chunkBytes())
                 .putInt(manifest.chunks())

@@ -7,16 +7,13 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * An output stream that frames its content with the header, chunks and trailer of {@link SnapshotFormat}. Not thread-safe.
+ * An output stream that frames its content with the header, chunks and trailer of {@link
+ * SnapshotFormat}. Not thread-safe.
  */
 final class SnapshotOutputStream extends OutputStream {
-    /**
- * The destination of the framed bytes.
- */
+    /** The destination of the framed bytes. */
     interface Sink {
-        /**
- * Writes all remaining bytes of an array-backed buffer.
- */
+        /** Writes all remaining bytes of an array-backed buffer. */
         void append(ByteBuffer buffer) throws IOException;
     }
 
@@ -52,15 +49,14 @@ final class SnapshotOutputStream extends OutputStream {
         }
     }
 
-    /**
- * Writes the last chunk and the trailer. The stream must not be used afterwards.
- */
+    /** Writes the last chunk and the trailer. The stream must not be used afterwards. */
     SnapshotManifest finish() throws IOException {
         if (chunk.position() > 0) {
             flushChunk();
         }
         SnapshotManifest manifest =
-                new SnapshotManifest(index, chunk.capacity(), chunkCount, contentBytes, digest.finishHex());
+                new SnapshotManifest(
+                        index, chunk.capacity(), chunkCount, contentBytes, digest.finishHex());
         target.append(SnapshotFormat.trailer(manifest));
         return manifest;
     }

@@ -2,9 +2,7 @@ package dev.portolan.control.snapshot;
 
 import dev.portolan.control.snapshot.SnapshotMessages.Message;
 
-/**
- * Serves this node's snapshot manifests and chunks to its peers. Thread-safe.
- */
+/** Serves this node's snapshot manifests and chunks to its peers. Thread-safe. */
 public final class SnapshotServer {
     private final SnapshotSource source;
 
@@ -13,8 +11,9 @@ public final class SnapshotServer {
     }
 
     /**
- * Handles one request from a {@link SnapshotClient}. Blocks on disk reads, and returns failures as error responses.
- */
+     * Handles one request from a {@link SnapshotClient}. Blocks on disk reads, and returns failures
+     * as error responses.
+     */
     public byte[] handle(byte[] request) {
         return SnapshotMessages.encode(reply(request));
     }
@@ -27,7 +26,8 @@ public final class SnapshotServer {
                                 .<Message>map(SnapshotMessages.ManifestResponse::new)
                                 .orElseGet(SnapshotMessages.NotFoundResponse::new);
                 case SnapshotMessages.ChunkRequest chunk ->
-                        new SnapshotMessages.ChunkResponse(source.readChunk(chunk.index(), chunk.number()));
+                        new SnapshotMessages.ChunkResponse(
+                                source.readChunk(chunk.index(), chunk.number()));
                 case Message other ->
                         new SnapshotMessages.ErrorResponse(
                                 other.getClass().getSimpleName() + " is not a request");

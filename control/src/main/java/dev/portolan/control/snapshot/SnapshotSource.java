@@ -5,18 +5,21 @@ import dev.portolan.control.log.LogIndex;
 import java.util.Optional;
 
 /**
- * A source of snapshots: the local directory or a peer. Calls block for a bounded time. Implementations are thread-safe.
+ * A source of snapshots: the local directory or a peer. Calls block for a bounded time.
+ * Implementations are thread-safe.
  */
 public interface SnapshotSource {
     /**
- * Returns the manifest of the newest snapshot if its index is at least {@code minIndex}.
- * @throws SnapshotException if the source cannot be read
- */
+     * Returns the manifest of the newest snapshot if its index is at least {@code minIndex}.
+     *
+     * @throws SnapshotException if the source cannot be read
+     */
     Optional<SnapshotManifest> newestManifest(LogIndex minIndex);
 
     /**
- * Returns the content of one chunk.
- * @throws SnapshotException if the snapshot has been deleted or the chunk is damaged
- */
+     * Returns the content of one chunk.
+     *
+     * @throws SnapshotException if the snapshot has been deleted or the chunk is damaged
+     */
     byte[] readChunk(LogIndex index, int number);
 }

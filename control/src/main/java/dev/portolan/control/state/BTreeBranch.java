@@ -5,12 +5,15 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * An inner node of the B+ tree behind {@link PersistentSortedMap}; all children have the same height. {@code keys[i]} is greater than every key in child {@code i - 1} and at most the smallest key in child {@code i}. Lookups ignore {@code keys[0]}.
+ * An inner node of the B+ tree behind {@link PersistentSortedMap}; all children have the same
+ * height. {@code keys[i]} is greater than every key in child {@code i - 1} and at most the smallest
+ * key in child {@code i}. Lookups ignore {@code keys[0]}.
  */
 final class BTreeBranch<K extends Comparable<? super K>, V> extends BTreeNode<K, V> {
     /**
- * A child narrower than this is merged with a sibling if their combined width is at most {@link #MAX_MERGED_WIDTH}.
- */
+     * A child narrower than this is merged with a sibling if their combined width is at most {@link
+     * #MAX_MERGED_WIDTH}.
+     */
     private static final int MERGE_THRESHOLD = MAX_WIDTH / 4;
 
     private static final int MAX_MERGED_WIDTH = MAX_WIDTH * 3 / 4;
@@ -34,9 +37,7 @@ final class BTreeBranch<K extends Comparable<? super K>, V> extends BTreeNode<K,
         return children[index];
     }
 
-    /**
- * Returns the child whose range contains the key.
- */
+    /** Returns the child whose range contains the key. */
     BTreeNode<K, V> childOf(K key) {
         return children[floorIndex(key, 1)];
     }
@@ -114,9 +115,7 @@ final class BTreeBranch<K extends Comparable<? super K>, V> extends BTreeNode<K,
                 size + right.size);
     }
 
-    /**
- * Returns true if the child at {@code index} and its right sibling fit into one node.
- */
+    /** Returns true if the child at {@code index} and its right sibling fit into one node. */
     private boolean canMerge(int index) {
         return index >= 0
                 && index < width() - 1

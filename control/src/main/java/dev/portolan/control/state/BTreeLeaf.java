@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * A leaf of the B+ tree behind {@link PersistentSortedMap}, with sorted keys and their values in parallel arrays.
+ * A leaf of the B+ tree behind {@link PersistentSortedMap}, with sorted keys and their values in
+ * parallel arrays.
  */
 final class BTreeLeaf<K extends Comparable<? super K>, V> extends BTreeNode<K, V> {
     private final Object[] values;

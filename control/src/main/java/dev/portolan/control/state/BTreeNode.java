@@ -5,22 +5,17 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * A node of the B+ tree behind {@link PersistentSortedMap}. Immutable: an update returns a new node, or this one if nothing changed.
+ * A node of the B+ tree behind {@link PersistentSortedMap}. Immutable: an update returns a new
+ * node, or this one if nothing changed.
  */
 abstract sealed class BTreeNode<K extends Comparable<? super K>, V> permits BTreeLeaf, BTreeBranch {
-    /**
- * The maximum number of entries in a leaf, or children in a branch.
- */
+    /** The maximum number of entries in a leaf, or children in a branch. */
     static final int MAX_WIDTH = 32;
 
-    /**
- * The entry keys of a leaf, or the separator keys of a branch.
- */
+    /** The entry keys of a leaf, or the separator keys of a branch. */
     final Object[] keys;
 
-    /**
- * The number of entries in this subtree.
- */
+    /** The number of entries in this subtree. */
     final int size;
 
     BTreeNode(Object[] keys, int size) {
@@ -37,19 +32,20 @@ abstract sealed class BTreeNode<K extends Comparable<? super K>, V> permits BTre
     }
 
     /**
- * Inserts or replaces an entry. The result may exceed the maximum width by one, and the caller must then split it.
- * @param rightmost true if this node is on the right edge of the tree
- */
+     * Inserts or replaces an entry. The result may exceed the maximum width by one, and the caller
+     * must then split it.
+     *
+     * @param rightmost true if this node is on the right edge of the tree
+     */
     abstract BTreeNode<K, V> put(K key, V value, boolean rightmost);
 
-    /**
- * Removes an entry. The result may be empty.
- */
+    /** Removes an entry. The result may be empty. */
     abstract BTreeNode<K, V> remove(K key);
 
     /**
- * Visits the entries starting at {@code from}. Returns false if the visitor stopped the traversal.
- */
+     * Visits the entries starting at {@code from}. Returns false if the visitor stopped the
+     * traversal.
+     */
     abstract boolean visit(K from, BiPredicate<K, V> visitor);
 
     abstract void collect(List<V> values);
@@ -57,21 +53,24 @@ abstract sealed class BTreeNode<K extends Comparable<? super K>, V> permits BTre
     abstract BTreeNode<K, V> slice(int from, int to);
 
     /**
- * Merges this node with its right sibling.
- * @param separator the parent's separator key between the two
- */
+     * Merges this node with its right sibling.
+     *
+     * @param separator the parent's separator key between the two
+     */
     abstract BTreeNode<K, V> join(BTreeNode<K, V> right, Object separator);
 
     /**
- * Returns the index at which to split an overfull node. On the right edge the left part stays full, so that ascending inserts produce full nodes.
- */
+     * Returns the index at which to split an overfull node. On the right edge the left part stays
+     * full, so that ascending inserts produce full nodes.
+     */
     final int splitIndex(boolean rightmost) {
         return rightmost ? MAX_WIDTH : width() / 2;
     }
 
     /**
- * Returns the highest index, starting at {@code first}, whose key is at most {@code key}; or {@code first - 1} if there is none.
- */
+     * Returns the highest index, starting at {@code first}, whose key is at most {@code key}; or
+     * {@code first - 1} if there is none.
+     */
     @SuppressWarnings("unchecked")
     final int floorIndex(K key, int first) {
         int low = first;

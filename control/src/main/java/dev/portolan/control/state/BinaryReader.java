@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Decodes the primitives of stored commands and snapshots, as written by {@link BinaryWriter}. Throws {@link StateFormatException} for malformed input and {@link UncheckedIOException} if the source fails.
+ * Decodes the primitives of stored commands and snapshots, as written by {@link BinaryWriter}.
+ * Throws {@link StateFormatException} for malformed input and {@link UncheckedIOException} if the
+ * source fails.
  */
 final class BinaryReader {
     private static final VarHandle INT =
@@ -40,9 +42,7 @@ final class BinaryReader {
     private int cursor;
     private int limit;
 
-    /**
- * The offset of the buffer's first byte in the source.
- */
+    /** The offset of the buffer's first byte in the source. */
     private long bufferOffset;
 
     BinaryReader(byte[] bytes) {
@@ -50,8 +50,9 @@ final class BinaryReader {
     }
 
     /**
- * Creates a reader for a stream of unknown length. The reader buffers ahead, so it must be the stream's only consumer.
- */
+     * Creates a reader for a stream of unknown length. The reader buffers ahead, so it must be the
+     * stream's only consumer.
+     */
     BinaryReader(InputStream in) {
         this(new byte[BUFFER_BYTES], 0, in, Long.MAX_VALUE);
     }
@@ -82,9 +83,7 @@ final class BinaryReader {
         return value;
     }
 
-    /**
- * Reads an element count and checks it against the remaining input.
- */
+    /** Reads an element count and checks it against the remaining input. */
     int readCount() {
         int count = readInt();
         if (count < 0 || count > totalBytes - position()) {
@@ -114,9 +113,7 @@ final class BinaryReader {
         return new String(buffer, cursor - count, count, StandardCharsets.UTF_8);
     }
 
-    /**
- * Reads a client name, interned so that the client's requests share one instance.
- */
+    /** Reads a client name, interned so that the client's requests share one instance. */
     String readClientName() {
         return readInterned(CLIENTS, 1, this::readString);
     }
@@ -126,8 +123,10 @@ final class BinaryReader {
     }
 
     ResourceKey readKey() {
-        ResourceType type = readInterned(TYPES, 2, () -> new ResourceType(readString(), readString()));
-        return new ResourceKey(type, readInterned(NAMESPACES, 1, () -> Namespace.of(readString())), readString());
+        ResourceType type =
+                readInterned(TYPES, 2, () -> new ResourceType(readString(), readString()));
+        return new ResourceKey(
+                type, readInterned(NAMESPACES, 1, () -> Namespace.of(readString())), readString());
     }
 
     ResourceVector readResources() {
@@ -146,8 +145,7 @@ final class BinaryReader {
     void expectEnd() {
         try {
             if (cursor < limit || source.read() >= 0) {
-                throw new StateFormatException(
-                        "unexpected trailing data after byte " + position());
+                throw new StateFormatException("unexpected trailing data after byte " + position());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -155,8 +153,9 @@ final class BinaryReader {
     }
 
     /**
- * Returns the cached value for the next {@code stringCount} strings, or decodes it with {@code reader} and caches it. Bypasses the cache if the strings are not fully buffered.
- */
+     * Returns the cached value for the next {@code stringCount} strings, or decodes it with {@code
+     * reader} and caches it. Bypasses the cache if the strings are not fully buffered.
+     */
     private <T> T readInterned(DecodedNameCache<T> interner, int stringCount, Supplier<T> reader) {
         int from = cursor;
         int to = from;
@@ -185,9 +184,7 @@ final class BinaryReader {
         return bufferOffset + cursor;
     }
 
-    /**
- * Ensures that the next {@code count} bytes are in the buffer. They must fit its capacity.
- */
+    /** Ensures that the next {@code count} bytes are in the buffer. They must fit its capacity. */
     private void ensureBuffered(int count) {
         if (limit - cursor < count) {
             fill(count);

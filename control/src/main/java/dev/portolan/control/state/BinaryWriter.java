@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Encodes the primitives of stored commands and snapshots: big-endian numbers, and length-prefixed bytes and UTF-8 strings. Throws {@link UncheckedIOException} if the target fails.
+ * Encodes the primitives of stored commands and snapshots: big-endian numbers, and length-prefixed
+ * bytes and UTF-8 strings. Throws {@link UncheckedIOException} if the target fails.
  */
 final class BinaryWriter {
     private final DataOutputStream out;

@@ -3,8 +3,8 @@ package dev.portolan.control.state;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
 import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
+import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
@@ -24,8 +24,12 @@ import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The capacity and reservations of each member cluster. Updated incrementally on every change of a MemberCluster or Placement, so that committing a plan examines only the clusters in the plan. Malformed objects are ignored. Immutable.
- * @param capacities each cluster's allocatable resources minus foreign usage (pods that Portolan did not place)
+ * The capacity and reservations of each member cluster. Updated incrementally on every change of a
+ * MemberCluster or Placement, so that committing a plan examines only the clusters in the plan.
+ * Malformed objects are ignored. Immutable.
+ *
+ * @param capacities each cluster's allocatable resources minus foreign usage (pods that Portolan
+ *     did not place)
  * @param placements the usage of each Placement
  * @param totals the sum charged to all Placements on each cluster
  * @param quotas the reservations and quotas of each namespace
@@ -36,24 +40,30 @@ record CapacityLedger(
         PersistentSortedMap<ClusterName, ResourceVector> totals,
         QuotaLedger quotas) {
     static final CapacityLedger EMPTY =
-            new CapacityLedger(PersistentSortedMap.empty(), PersistentSortedMap.empty(), PersistentSortedMap.empty(), QuotaLedger.EMPTY);
+            new CapacityLedger(
+                    PersistentSortedMap.empty(),
+                    PersistentSortedMap.empty(),
+                    PersistentSortedMap.empty(),
+                    QuotaLedger.EMPTY);
 
     /** Amounts beyond this (a pebibyte) are cut, so that 8,191 of them fit a long. */
     private static final long MAX_AMOUNT = 1L << 50;
 
     /**
- * The resources that one Placement occupies on each cluster.
- * @param reserved the per-replica request times the assigned replicas
- * @param charged the larger of the reservation and the observed usage
- */
+     * The resources that one Placement occupies on each cluster.
+     *
+     * @param reserved the per-replica request times the assigned replicas
+     * @param charged the larger of the reservation and the observed usage
+     */
     record PlacementUsage(
             Map<ClusterName, ResourceVector> reserved, Map<ClusterName, ResourceVector> charged) {
         static final PlacementUsage NONE = new PlacementUsage(Map.of(), Map.of());
 
         /**
- * Computes the usage of a Placement.
- * @throws ArithmeticException if the request times the replicas overflows
- */
+         * Computes the usage of a Placement.
+         *
+         * @throws ArithmeticException if the request times the replicas overflows
+         */
         static PlacementUsage of(Placement placement) {
             Map<ClusterName, ResourceVector> reserved = new TreeMap<>();
             placement
@@ -69,7 +79,9 @@ record CapacityLedger(
                     .clusters()
                     .forEach(clusterStatus ->
                             charged.merge(
-                                    clusterStatus.cluster(), clamp(clusterStatus.observed()), ResourceVector::max));
+                                    clusterStatus.cluster(),
+                                    clamp(clusterStatus.observed()),
+                                    ResourceVector::max));
             return new PlacementUsage(reserved, charged);
         }
 
@@ -77,9 +89,7 @@ record CapacityLedger(
             return reserved.getOrDefault(cluster, ResourceVector.ZERO);
         }
 
-        /**
- * Returns the sum of the reservations on all clusters.
- */
+        /** Returns the sum of the reservations on all clusters. */
         ResourceVector totalReserved() {
             ResourceVector sum = ResourceVector.ZERO;
             for (ResourceVector share : reserved.values()) {
@@ -93,9 +103,7 @@ record CapacityLedger(
         }
     }
 
-    /**
- * Returns the ledger updated for a changed object; {@code after} is null for a deletion.
- */
+    /** Returns the ledger updated for a changed object; {@code after} is null for a deletion. */
     CapacityLedger with(ResourceKey key, @Nullable StoredObject after) {
         if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
             return withMemberCluster(key, after);
@@ -113,8 +121,9 @@ record CapacityLedger(
     }
 
     /**
- * Returns the resources for which the proposal exceeds both its current reservation and the free capacity. An empty list means that it fits.
- */
+     * Returns the resources for which the proposal exceeds both its current reservation and the
+     * free capacity. An empty list means that it fits.
+     */
     List<CapacityShortage> shortages(ResourceKey placement, PlacementUsage proposed) {
         PlacementUsage current = placements.get(placement).orElse(PlacementUsage.NONE);
         List<CapacityShortage> shortages = new ArrayList<>();
@@ -133,19 +142,23 @@ record CapacityLedger(
     }
 
     /**
- * Returns the namespace quotas that the proposal would exceed.
- * @param members the member clusters in the proposal
- */
-    List<QuotaViolation> excesses(ResourceKey placement, PlacementUsage proposed, List<MemberCluster> members) {
+     * Returns the namespace quotas that the proposal would exceed.
+     *
+     * @param members the member clusters in the proposal
+     */
+    List<QuotaViolation> excesses(
+            ResourceKey placement, PlacementUsage proposed, List<MemberCluster> members) {
         return quotas.excesses(
-                placement.namespace(), placements.get(placement).orElse(PlacementUsage.NONE), proposed, members);
+                placement.namespace(),
+                placements.get(placement).orElse(PlacementUsage.NONE),
+                proposed,
+                members);
     }
 
-    /**
- * Returns a cluster's capacity minus the usage charged to all other Placements.
- */
+    /** Returns a cluster's capacity minus the usage charged to all other Placements. */
     ResourceVector freeFor(ResourceKey placement, ClusterName cluster) {
-        ResourceVector ownUsage = placements.get(placement).orElse(PlacementUsage.NONE).chargedOn(cluster);
+        ResourceVector ownUsage =
+                placements.get(placement).orElse(PlacementUsage.NONE).chargedOn(cluster);
         ResourceVector total = totals.get(cluster).orElse(ResourceVector.ZERO);
         return capacities.get(cluster).orElse(ResourceVector.ZERO).replaceTerm(total, ownUsage);
     }
@@ -156,10 +169,12 @@ record CapacityLedger(
             ResourceVector capacity =
                     clamp(member.get().status().allocatable())
                             .minus(clamp(member.get().status().foreign()));
-            return new CapacityLedger(capacities.put(member.get().name(), capacity), placements, totals, quotas);
+            return new CapacityLedger(
+                    capacities.put(member.get().name(), capacity), placements, totals, quotas);
         }
         return clusterName(key.name())
-                .map(name -> new CapacityLedger(capacities.remove(name), placements, totals, quotas))
+                .map(name ->
+                        new CapacityLedger(capacities.remove(name), placements, totals, quotas))
                 .orElse(this);
     }
 
@@ -220,9 +235,7 @@ record CapacityLedger(
         return resources;
     }
 
-    /**
- * Clamps every amount to plus or minus {@link #MAX_AMOUNT}.
- */
+    /** Clamps every amount to plus or minus {@link #MAX_AMOUNT}. */
     static ResourceVector clamp(ResourceVector amounts) {
         LongUnaryOperator limit = amount -> Math.clamp(amount, -MAX_AMOUNT, MAX_AMOUNT);
         Map<String, Long> extended = new TreeMap<>();

@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The session table that deduplicates retried requests (Raft dissertation, section 6.3). Caches the last {@link RetentionLimits#requestsPerClient} results for each of the {@link RetentionLimits#clients} most recently used sessions. An older request may already have been applied, so it is refused with {@link StoreResult.RequestExpired}. Immutable.
+ * The session table that deduplicates retried requests (Raft dissertation, section 6.3). Caches the
+ * last {@link RetentionLimits#requestsPerClient} results for each of the {@link
+ * RetentionLimits#clients} most recently used sessions. An older request may already have been
+ * applied, so it is refused with {@link StoreResult.RequestExpired}. Immutable.
+ *
  * @param clients the sessions by name
  * @param tick a logical clock that counts requests
  * @param openedCount the number of sessions opened so far, which makes their names unique
@@ -17,20 +21,21 @@ import java.util.Optional;
 record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, long openedCount) {
     static final ClientSessions EMPTY = new ClientSessions(PersistentSortedMap.empty(), 0, 0);
 
-    /**
- * Results hold whole objects, so a limit on their number alone would allow 1.5 GiB.
- */
+    /** Results hold whole objects, so a limit on their number alone would allow 1.5 GiB. */
     private static final long MAX_BYTES_PER_CLIENT = 16L << 20;
 
-    private static final Comparator<Session> BY_LAST_USE = Comparator.comparingLong(Session::lastUsedTick);
+    private static final Comparator<Session> BY_LAST_USE =
+            Comparator.comparingLong(Session::lastUsedTick);
 
     /**
- * One client's cached results.
- * @param lastUsedTick the tick of the client's last request
- * @param highestSequence the highest sequence number applied
- * @param evictedSequence the sequence number up to which results are evicted; never decreases, even if the limits grow
- * @param bytes the memory of the objects in the results
- */
+     * One client's cached results.
+     *
+     * @param lastUsedTick the tick of the client's last request
+     * @param highestSequence the highest sequence number applied
+     * @param evictedSequence the sequence number up to which results are evicted; never decreases,
+     *     even if the limits grow
+     * @param bytes the memory of the objects in the results
+     */
     record Session(
             String name,
             long lastUsedTick,
@@ -38,7 +43,12 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
             long evictedSequence,
             SequenceWindow<StoreResult> results,
             long bytes) {
-        Session(String name, long lastUsedTick, long highestSequence, long evictedSequence, SequenceWindow<StoreResult> results) {
+        Session(
+                String name,
+                long lastUsedTick,
+                long highestSequence,
+                long evictedSequence,
+                SequenceWindow<StoreResult> results) {
             this(name, lastUsedTick, highestSequence, evictedSequence, results, bytesOf(results));
         }
 
@@ -51,7 +61,8 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
             long evictedUpTo = Math.max(evictedSequence, newHighest - limit);
             long retainedBytes = bytes + bytesOf(result);
             SequenceWindow<StoreResult> retained = results.with(sequence, result);
-            while (retained.size() > 0 && (retained.firstSequence() <= evictedUpTo || retainedBytes > maxBytes)) {
+            while (retained.size() > 0
+                    && (retained.firstSequence() <= evictedUpTo || retainedBytes > maxBytes)) {
                 evictedUpTo = Math.max(evictedUpTo, retained.firstSequence());
                 retainedBytes -= bytesOf(retained.first().orElseThrow());
                 retained = retained.dropUpTo(retained.firstSequence());
@@ -82,7 +93,8 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
         }
 
         Session withoutResults() {
-            return new Session(name, lastUsedTick, highestSequence, highestSequence, SequenceWindow.empty());
+            return new Session(
+                    name, lastUsedTick, highestSequence, highestSequence, SequenceWindow.empty());
         }
     }
 
@@ -91,20 +103,25 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
     }
 
     /**
- * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is outside the deduplication window, or empty if it is new.
- * @param requireSession true to refuse requests from clients without a session
- */
+     * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is
+     * outside the deduplication window, or empty if it is new.
+     *
+     * @param requireSession true to refuse requests from clients without a session
+     */
     Optional<StoreResult> find(RequestId id, boolean requireSession) {
         Optional<Session> client = clients.get(id.client());
         if (client.isEmpty()) {
-            return requireSession ? Optional.of(new StoreResult.RequestExpired(id)) : Optional.empty();
+            return requireSession
+                    ? Optional.of(new StoreResult.RequestExpired(id))
+                    : Optional.empty();
         }
         return id.sequence() <= client.get().evictedSequence()
                 ? Optional.of(new StoreResult.RequestExpired(id))
                 : client.get().results().get(id.sequence());
     }
 
-    ClientSessions with(RequestId id, StoreResult result, RetentionLimits limits, FeatureLevel level) {
+    ClientSessions with(
+            RequestId id, StoreResult result, RetentionLimits limits, FeatureLevel level) {
         long maxBytes =
                 level.includes(FeatureLevel.BOUNDED_MEMORY) ? MAX_BYTES_PER_CLIENT : Long.MAX_VALUE;
         Session before = clients.get(id.client()).orElseGet(() -> Session.empty(id.client()));
@@ -113,18 +130,14 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
                 limits);
     }
 
-    /**
- * Adds a session with a name that has never been used.
- */
+    /** Adds a session with a name that has never been used. */
     ClientSessions open(String label, RetentionLimits limits) {
         String name = label + "#" + (openedCount + 1);
         Session session = new Session(name, tick + 1, 0, 0, SequenceWindow.empty());
         return new ClientSessions(clients, tick, openedCount + 1).with(session, limits);
     }
 
-    /**
- * Returns the name of the most recently used session.
- */
+    /** Returns the name of the most recently used session. */
     String mostRecentName() {
         return Collections.max(clients.values(), BY_LAST_USE).name();
     }
@@ -134,12 +147,15 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
         while (retained.size() > limits.clients()) {
             retained = retained.remove(Collections.min(retained.values(), BY_LAST_USE).name());
         }
-        return retained.size() == clients.size() ? this : new ClientSessions(retained, tick, openedCount);
+        return retained.size() == clients.size()
+                ? this
+                : new ClientSessions(retained, tick, openedCount);
     }
 
     /**
- * Returns the same sessions with all results evicted, and advances the counter for session names by {@code skippedIds}.
- */
+     * Returns the same sessions with all results evicted, and advances the counter for session
+     * names by {@code skippedIds}.
+     */
     ClientSessions withoutResults(long skippedIds) {
         PersistentSortedMap<String, Session> cleared = PersistentSortedMap.empty();
         for (Session session : clients.values()) {
@@ -149,7 +165,8 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
     }
 
     private ClientSessions with(Session session, RetentionLimits limits) {
-        return new ClientSessions(clients.put(session.name(), session), session.lastUsedTick(), openedCount)
+        return new ClientSessions(
+                        clients.put(session.name(), session), session.lastUsedTick(), openedCount)
                 .trimTo(limits);
     }
 }

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The binary format of commands in the log. Any change needs a new format version, and old versions must stay readable.
+ * The binary format of commands in the log. Any change needs a new format version, and old versions
+ * must stay readable.
  */
 public final class CommandCodec {
     private static final int FORMAT = 1;
@@ -100,9 +101,10 @@ public final class CommandCodec {
     }
 
     /**
- * Decodes a log entry.
- * @throws StateFormatException if it is malformed or unknown to this version
- */
+     * Decodes a log entry.
+     *
+     * @throws StateFormatException if it is malformed or unknown to this version
+     */
     public static CommandRequest decode(byte[] bytes) {
         BinaryReader in = new BinaryReader(bytes);
         int format = in.readTag();
@@ -118,16 +120,16 @@ public final class CommandCodec {
                     case COMMIT_PLAN -> new StoreCommand.CommitPlan(decodeCommit(in));
                     case RAISE_EPOCH -> decodeRaiseEpoch(in);
                     case ACQUIRE_LEASE -> decodeAcquireLease(in);
-                    case RELEASE_LEASE -> new StoreCommand.ReleaseLease(in.readString(), in.readString());
+                    case RELEASE_LEASE ->
+                            new StoreCommand.ReleaseLease(in.readString(), in.readString());
                     case BEGIN_TERM -> new StoreCommand.BeginTerm(new Term(in.readLong()));
                     case CONFIGURE -> new StoreCommand.Configure(decodeLimits(in));
                     case REPORT_LEVEL ->
-                            new StoreCommand.ReportLevel(in.readString(), new FeatureLevel(in.readInt()));
+                            new StoreCommand.ReportLevel(
+                                    in.readString(), new FeatureLevel(in.readInt()));
                     case RAISE_LEVEL -> decodeRaiseLevel(in);
                     case OPEN_SESSION -> new StoreCommand.OpenSession(in.readString());
-                    default ->
-                            throw new StateFormatException(
-                                    "unknown command tag " + tag);
+                    default -> throw new StateFormatException("unknown command tag " + tag);
                 };
         in.expectEnd();
         return new CommandRequest(id, command);
@@ -170,7 +172,11 @@ public final class CommandCodec {
         int tag = in.readTag();
         return switch (tag) {
             case CREATE -> new Write.Create(in.readKey(), Document.packed(in.readBytes()));
-            case UPDATE -> new Write.Update(in.readKey(), Document.packed(in.readBytes()), decodeOptionalRevision(in));
+            case UPDATE ->
+                    new Write.Update(
+                            in.readKey(),
+                            Document.packed(in.readBytes()),
+                            decodeOptionalRevision(in));
             case DELETE -> new Write.Delete(in.readKey(), decodeOptionalRevision(in));
             default -> throw new StateFormatException("unknown write tag " + tag);
         };
@@ -229,9 +235,7 @@ public final class CommandCodec {
         return new StoreCommand.AcquireLease(name, holder, ttl, now);
     }
 
-    /**
- * Decodes a level change, and fails if this version does not support the level.
- */
+    /** Decodes a level change, and fails if this version does not support the level. */
     private static StoreCommand.RaiseLevel decodeRaiseLevel(BinaryReader in) {
         FeatureLevel level = new FeatureLevel(in.readInt()).requireSupported();
         int count = in.readCount();

@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * An interning cache from encoded bytes to decoded names, such as namespaces and resource types. Objects then share one instance of each name, and equality checks succeed by identity. Direct-mapped: a collision replaces the older entry. Thread-safe.
+ * An interning cache from encoded bytes to decoded names, such as namespaces and resource types.
+ * Objects then share one instance of each name, and equality checks succeed by identity.
+ * Direct-mapped: a collision replaces the older entry. Thread-safe.
  */
 final class DecodedNameCache<T> {
     private static final int SLOT_COUNT = 1024;

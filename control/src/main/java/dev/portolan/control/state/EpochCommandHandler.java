@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies {@link StoreCommand.RaiseEpoch} as a compare-and-set on a volume group's fencing epoch, so that each epoch has only one primary. Refuses commands from an older leader term.
- * 
+ * Applies {@link StoreCommand.RaiseEpoch} as a compare-and-set on a volume group's fencing epoch,
+ * so that each epoch has only one primary. Refuses commands from an older leader term.
+ *
  * <p>Refusal messages are stored in snapshots, so their text must not change.
  */
 final class EpochCommandHandler {
@@ -47,8 +48,11 @@ final class EpochCommandHandler {
                 List.of());
     }
 
-    private static StateTransition refused(FederationState state, Optional<Grant> currentGrant, String reason) {
+    private static StateTransition refused(
+            FederationState state, Optional<Grant> currentGrant, String reason) {
         return new StateTransition(
-                state, new StoreResult.EpochResult(new EpochStore.Refused(currentGrant, reason)), List.of());
+                state,
+                new StoreResult.EpochResult(new EpochStore.Refused(currentGrant, reason)),
+                List.of());
     }
 }

@@ -2,13 +2,13 @@ package dev.portolan.control.state;
 
 /**
  * What the state machine does and which commands it knows, as a number that only rises. A level is
- * in force on all replicas from one entry of the log on, by {@link StoreCommand.RaiseLevel}, and not
- * before every node has reported that its version can do it. What a level brings:
+ * in force on all replicas from one entry of the log on, by {@link StoreCommand.RaiseLevel}, and
+ * not before every node has reported that its version can do it. What a level brings:
  *
  * <ol>
  *   <li>everything that has no other number
- *   <li>a request counts only if its client was opened by {@link StoreCommand.OpenSession}, so that one
- *       whose client is forgotten can never take effect a second time
+ *   <li>a request counts only if its client was opened by {@link StoreCommand.OpenSession}, so that
+ *       one whose client is forgotten can never take effect a second time
  *   <li>a plan is committed only if the PlacementQuotas of its namespace have room for what it adds
  *   <li>the watch history and the remembered results of requests are bounded by their size in
  *       memory
@@ -25,9 +25,7 @@ public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
     public static final FeatureLevel BOUNDED_MEMORY = new FeatureLevel(4);
     public static final FeatureLevel PREVIOUS_VERSIONS = new FeatureLevel(5);
 
-    /**
- * The highest level that this version supports.
- */
+    /** The highest level that this version supports. */
     public static final FeatureLevel NEWEST = PREVIOUS_VERSIONS;
 
     public FeatureLevel {
@@ -36,21 +34,24 @@ public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
         }
     }
 
-    /**
- * Returns true if this level is at least {@code other}.
- */
+    /** Returns true if this level is at least {@code other}. */
     public boolean includes(FeatureLevel other) {
         return value >= other.value;
     }
 
     /**
- * Returns this level.
- * @throws StateFormatException if this version does not support it
- */
+     * Returns this level.
+     *
+     * @throws StateFormatException if this version does not support it
+     */
     FeatureLevel requireSupported() {
         if (!NEWEST.includes(this)) {
             throw new StateFormatException(
-                    "the control cluster is at feature level " + value + ", but this version supports only up to " + NEWEST.value + ": start a newer version on this node");
+                    "the control cluster is at feature level "
+                            + value
+                            + ", but this version supports only up to "
+                            + NEWEST.value
+                            + ": start a newer version on this node");
         }
         return this;
     }

@@ -18,9 +18,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The state of the replicated state machine at one log index: objects and their history, capacity reservations, volume epochs, leases and client sessions.
- * 
- * <p>Immutable and thread-safe. Successive states share structure, so a reader can hold a consistent view cheaply.
+ * The state of the replicated state machine at one log index: objects and their history, capacity
+ * reservations, volume epochs, leases and client sessions.
+ *
+ * <p>Immutable and thread-safe. Successive states share structure, so a reader can hold a
+ * consistent view cheaply.
  */
 public final class FederationState {
     private final Revision revision;
@@ -57,16 +59,15 @@ public final class FederationState {
         this.config = config;
     }
 
-    /**
- * Returns the initial state of a new log.
- */
+    /** Returns the initial state of a new log. */
     public static FederationState empty() {
         return empty(RetentionLimits.INITIAL);
     }
 
     /**
- * Returns an initial state with custom limits, for stores without replication. Replicas must change limits through {@link StoreCommand.Configure}.
- */
+     * Returns an initial state with custom limits, for stores without replication. Replicas must
+     * change limits through {@link StoreCommand.Configure}.
+     */
     public static FederationState empty(RetentionLimits limits) {
         return new FederationState(
                 Revision.ZERO,
@@ -82,8 +83,9 @@ public final class FederationState {
     }
 
     /**
- * Applies a request at most once. A duplicate changes nothing and returns the cached result. A request outside the deduplication window is refused with {@link StoreResult.RequestExpired}.
- */
+     * Applies a request at most once. A duplicate changes nothing and returns the cached result. A
+     * request outside the deduplication window is refused with {@link StoreResult.RequestExpired}.
+     */
     public StateTransition apply(CommandRequest request) {
         if (request.command() instanceof StoreCommand.OpenSession open) {
             return openSession(open);
@@ -103,15 +105,17 @@ public final class FederationState {
     }
 
     /**
- * Advances to the term of the log entry, then applies its request like {@link #apply(CommandRequest)}.
- */
+     * Advances to the term of the log entry, then applies its request like {@link
+     * #apply(CommandRequest)}.
+     */
     public StateTransition apply(Term leaderTerm, CommandRequest request) {
         return atTerm(leaderTerm).apply(request);
     }
 
     /**
- * Applies a command without deduplication. Refusals are results; no constructible command causes an exception.
- */
+     * Applies a command without deduplication. Refusals are results; no constructible command
+     * causes an exception.
+     */
     public StateTransition apply(StoreCommand command) {
         return switch (command) {
             case StoreCommand.Transact transact -> TransactionHandler.apply(this, transact);
@@ -128,8 +132,9 @@ public final class FederationState {
     }
 
     /**
- * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is outside the deduplication window, or empty if it is new.
- */
+     * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is
+     * outside the deduplication window, or empty if it is new.
+     */
     public Optional<StoreResult> resultOf(RequestId id) {
         return sessions.find(id, level().includes(FeatureLevel.CLIENT_SESSIONS));
     }
@@ -138,16 +143,12 @@ public final class FederationState {
         return sessions.contains(client);
     }
 
-    /**
- * Returns the active feature level.
- */
+    /** Returns the active feature level. */
     public FeatureLevel level() {
         return config.level();
     }
 
-    /**
- * Returns the highest feature level that a node has reported to support.
- */
+    /** Returns the highest feature level that a node has reported to support. */
     public Optional<FeatureLevel> reportedLevel(String node) {
         return config.reports().get(node);
     }
@@ -160,9 +161,7 @@ public final class FederationState {
         return revision;
     }
 
-    /**
- * Returns the highest leader term applied so far.
- */
+    /** Returns the highest leader term applied so far. */
     public Term term() {
         return term;
     }
@@ -172,8 +171,9 @@ public final class FederationState {
     }
 
     /**
- * Returns the objects of a type in key order, from one namespace or, for {@link Namespace#NONE}, from all.
- */
+     * Returns the objects of a type in key order, from one namespace or, for {@link
+     * Namespace#NONE}, from all.
+     */
     public List<StoredObject> list(ResourceType type, Namespace namespace) {
         List<StoredObject> items = new ArrayList<>();
         objects.visitFrom(
@@ -191,8 +191,9 @@ public final class FederationState {
     }
 
     /**
- * Lists objects as of a past revision by undoing later changes. Returns empty if the revision is compacted or in the future.
- */
+     * Lists objects as of a past revision by undoing later changes. Returns empty if the revision
+     * is compacted or in the future.
+     */
     public Optional<List<StoredObject>> listAt(
             ResourceType type, Namespace namespace, Revision pastRevision) {
         if (!history.covers(pastRevision) || pastRevision.isAfter(revision)) {
@@ -211,9 +212,7 @@ public final class FederationState {
         return Optional.of(List.copyOf(items.values()));
     }
 
-    /**
- * Returns the resource types that have at least one object.
- */
+    /** Returns the resource types that have at least one object. */
     public List<ResourceType> types() {
         List<ResourceType> types = new ArrayList<>();
         ResourceType from = new ResourceType("", "");
@@ -228,23 +227,17 @@ public final class FederationState {
         }
     }
 
-    /**
- * Returns all changes after {@code from}, or empty if some have been compacted.
- */
+    /** Returns all changes after {@code from}, or empty if some have been compacted. */
     public Optional<List<WatchEvent>> changesAfter(Revision from) {
         return history.covers(from) ? Optional.of(history.eventsAfter(from)) : Optional.empty();
     }
 
-    /**
- * Returns the oldest revision from which a watch can start.
- */
+    /** Returns the oldest revision from which a watch can start. */
     public Revision compactedRevision() {
         return history.compactedRevision();
     }
 
-    /**
- * Returns the current epoch and primary of a volume group.
- */
+    /** Returns the current epoch and primary of a volume group. */
     public Optional<Grant> grant(GroupName group) {
         return grants.get(group);
     }
@@ -253,9 +246,7 @@ public final class FederationState {
         return leases.get(name);
     }
 
-    /**
- * Returns the number of objects.
- */
+    /** Returns the number of objects. */
     public int size() {
         return objects.size();
     }
@@ -293,15 +284,20 @@ public final class FederationState {
     }
 
     /**
- * Creates or replaces an object at the next revision.
- * @param before the current version of the object, if any
- */
+     * Creates or replaces an object at the next revision.
+     *
+     * @param before the current version of the object, if any
+     */
     Change put(ResourceKey requestedKey, Optional<StoredObject> before, Document content) {
         Revision nextRevision = revision.next();
         // Share one key instance between all versions of an object.
         ResourceKey key = before.map(StoredObject::key).orElse(requestedKey);
         StoredObject after =
-                new StoredObject(key, before.map(StoredObject::created).orElse(nextRevision), nextRevision, content);
+                new StoredObject(
+                        key,
+                        before.map(StoredObject::created).orElse(nextRevision),
+                        nextRevision,
+                        content);
         WatchEvent event =
                 new WatchEvent(
                         before.isPresent() ? WatchEvent.Type.MODIFIED : WatchEvent.Type.ADDED,
@@ -323,12 +319,11 @@ public final class FederationState {
                 event);
     }
 
-    /**
- * Removes an object at the next revision.
- */
+    /** Removes an object at the next revision. */
     Change remove(StoredObject object) {
         Revision nextRevision = revision.next();
-        WatchEvent event = new WatchEvent(WatchEvent.Type.DELETED, nextRevision, object, Optional.of(object));
+        WatchEvent event =
+                new WatchEvent(WatchEvent.Type.DELETED, nextRevision, object, Optional.of(object));
         return new Change(
                 new FederationState(
                         nextRevision,
@@ -344,9 +339,7 @@ public final class FederationState {
                 event);
     }
 
-    /**
- * Returns this state with its term raised to {@code leaderTerm}. The term never decreases.
- */
+    /** Returns this state with its term raised to {@code leaderTerm}. The term never decreases. */
     FederationState atTerm(Term leaderTerm) {
         return leaderTerm.compareTo(term) <= 0
                 ? this
@@ -401,18 +394,18 @@ public final class FederationState {
 
     private StateTransition openSession(StoreCommand.OpenSession open) {
         if (!level().includes(open.requiredLevel())) {
-            return new StateTransition(this, new StoreResult.LevelTooLow(open.requiredLevel()), List.of());
+            return new StateTransition(
+                    this, new StoreResult.LevelTooLow(open.requiredLevel()), List.of());
         }
         ClientSessions after = sessions.open(open.label(), limits());
-        return new StateTransition(with(after), new StoreResult.SessionOpened(after.mostRecentName()), List.of());
+        return new StateTransition(
+                with(after), new StoreResult.SessionOpened(after.mostRecentName()), List.of());
     }
 
     private static StateTransition done(FederationState next) {
         return new StateTransition(next, StoreResult.DONE, List.of());
     }
 
-    /**
- * A new state and the single event that produced it.
- */
+    /** A new state and the single event that produced it. */
     record Change(FederationState next, WatchEvent event) {}
 }

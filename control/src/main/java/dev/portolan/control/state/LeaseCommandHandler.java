@@ -6,16 +6,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies the commands that acquire, renew and release leases. Expiry is judged by the time in the command, never by a local clock. A renewal never shortens a lease.
+ * Applies the commands that acquire, renew and release leases. Expiry is judged by the time in the
+ * command, never by a local clock. A renewal never shortens a lease.
  */
 final class LeaseCommandHandler {
     private LeaseCommandHandler() {}
 
     static StateTransition apply(FederationState state, StoreCommand.AcquireLease acquire) {
         Optional<Lease> current = state.lease(acquire.name());
-        boolean heldByCaller = current.isPresent() && current.get().holder().equals(acquire.holder());
-        if (current.isPresent() && !heldByCaller && acquire.now().isBefore(current.get().expires())) {
-            return new StateTransition(state, new StoreResult.LeaseResult(current.get()), List.of());
+        boolean heldByCaller =
+                current.isPresent() && current.get().holder().equals(acquire.holder());
+        if (current.isPresent()
+                && !heldByCaller
+                && acquire.now().isBefore(current.get().expires())) {
+            return new StateTransition(
+                    state, new StoreResult.LeaseResult(current.get()), List.of());
         }
         boolean useNewExpiry = !heldByCaller || acquire.expires().isAfter(current.get().expires());
         Lease lease =

@@ -9,7 +9,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * An immutable sorted map, implemented as a B+ tree with path copying so that versions share structure. Get, put and remove take logarithmic time. Nodes are wide because CPU cache misses dominate the cost.
+ * An immutable sorted map, implemented as a B+ tree with path copying so that versions share
+ * structure. Get, put and remove take logarithmic time. Nodes are wide because CPU cache misses
+ * dominate the cost.
  */
 final class PersistentSortedMap<K extends Comparable<? super K>, V> {
     private static final PersistentSortedMap<?, ?> EMPTY =
@@ -27,15 +29,19 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
     }
 
     /**
- * Builds a map from sorted entries in linear time.
- * @throws IllegalArgumentException if the keys are not strictly ascending
- */
+     * Builds a map from sorted entries in linear time.
+     *
+     * @throws IllegalArgumentException if the keys are not strictly ascending
+     */
     static <K extends Comparable<? super K>, V> PersistentSortedMap<K, V> ofAscending(
             List<Map.Entry<K, V>> entries) {
         for (int i = 1; i < entries.size(); i++) {
             if (entries.get(i - 1).getKey().compareTo(entries.get(i).getKey()) >= 0) {
                 throw new IllegalArgumentException(
-                        "keys must be strictly ascending: " + entries.get(i).getKey() + " follows " + entries.get(i - 1).getKey());
+                        "keys must be strictly ascending: "
+                                + entries.get(i).getKey()
+                                + " follows "
+                                + entries.get(i - 1).getKey());
             }
         }
         if (entries.isEmpty()) {
@@ -50,7 +56,8 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
 
     private static <T> Stream<List<T>> partition(List<T> items) {
         return IntStream.iterate(0, from -> from < items.size(), from -> from + BTreeNode.MAX_WIDTH)
-                .mapToObj(from -> items.subList(from, Math.min(from + BTreeNode.MAX_WIDTH, items.size())));
+                .mapToObj(from ->
+                        items.subList(from, Math.min(from + BTreeNode.MAX_WIDTH, items.size())));
     }
 
     private static <K extends Comparable<? super K>, V> BTreeNode<K, V> leaf(
@@ -86,7 +93,11 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
         BTreeNode<K, V> newRoot = root.put(key, value, true);
         if (newRoot.needsSplit()) {
             int splitIndex = newRoot.splitIndex(true);
-            newRoot = BTreeBranch.of(List.of(newRoot.slice(0, splitIndex), newRoot.slice(splitIndex, newRoot.width())));
+            newRoot =
+                    BTreeBranch.of(
+                            List.of(
+                                    newRoot.slice(0, splitIndex),
+                                    newRoot.slice(splitIndex, newRoot.width())));
         }
         return new PersistentSortedMap<>(newRoot);
     }
@@ -102,9 +113,7 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
         return newRoot.width() == 0 ? empty() : new PersistentSortedMap<>(newRoot);
     }
 
-    /**
- * Returns the entry with the smallest key greater than or equal to {@code key}.
- */
+    /** Returns the entry with the smallest key greater than or equal to {@code key}. */
     Optional<Map.Entry<K, V>> ceiling(K key) {
         List<Map.Entry<K, V>> found = new ArrayList<>(1);
         visitFrom(
@@ -116,9 +125,7 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
         return found.stream().findFirst();
     }
 
-    /**
- * Returns the entry with the smallest key.
- */
+    /** Returns the entry with the smallest key. */
     Optional<Map.Entry<K, V>> first() {
         BTreeNode<K, V> node = root;
         while (node instanceof BTreeBranch<K, V> branch) {
@@ -129,15 +136,14 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
     }
 
     /**
- * Visits entries in ascending order, starting at {@code key}, until {@code visitor} returns false.
- */
+     * Visits entries in ascending order, starting at {@code key}, until {@code visitor} returns
+     * false.
+     */
     void visitFrom(K key, BiPredicate<K, V> visitor) {
         var _ = root.visit(key, visitor);
     }
 
-    /**
- * Returns all values in key order.
- */
+    /** Returns all values in key order. */
     List<V> values() {
         List<V> values = new ArrayList<>(size());
         root.collect(values);

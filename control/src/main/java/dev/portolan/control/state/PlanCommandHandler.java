@@ -4,10 +4,10 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlanCommitter;
-import dev.portolan.model.placement.PlanCommitter.Commit;
-import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
-import dev.portolan.model.placement.PlanCommitter.Outcome;
 import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
+import dev.portolan.model.placement.PlanCommitter.Commit;
+import dev.portolan.model.placement.PlanCommitter.Outcome;
+import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
 import dev.portolan.model.placement.PlanCommitter.Stale;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Revision;
@@ -18,8 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies {@link StoreCommand.CommitPlan} with optimistic concurrency control. Revalidates the scheduler's plan against the current state: the leader term, the revisions it was based on, the capacity of each cluster on which it grows, and the namespace's quotas. A reservation that stays the same or shrinks is never refused for capacity.
- * 
+ * Applies {@link StoreCommand.CommitPlan} with optimistic concurrency control. Revalidates the
+ * scheduler's plan against the current state: the leader term, the revisions it was based on, the
+ * capacity of each cluster on which it grows, and the namespace's quotas. A reservation that stays
+ * the same or shrinks is never refused for capacity.
+ *
  * <p>Refusal messages are stored in snapshots, so their text must not change.
  */
 final class PlanCommandHandler {
@@ -115,7 +118,8 @@ final class PlanCommandHandler {
 
     private static StateTransition committed(
             FederationState next, Revision revision, List<WatchEvent> events) {
-        return new StateTransition(next, new StoreResult.PlanResult(new PlanCommitter.Committed(revision)), events);
+        return new StateTransition(
+                next, new StoreResult.PlanResult(new PlanCommitter.Committed(revision)), events);
     }
 
     private static StateTransition refused(FederationState state, Outcome outcome) {

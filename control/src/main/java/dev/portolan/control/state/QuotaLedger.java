@@ -20,21 +20,27 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * The part of the {@link CapacityLedger} that tracks each namespace's reservations and PlacementQuotas. Observed pod usage is not counted, so the surge of a rolling update needs no quota. Immutable.
+ * The part of the {@link CapacityLedger} that tracks each namespace's reservations and
+ * PlacementQuotas. Observed pod usage is not counted, so the surge of a rolling update needs no
+ * quota. Immutable.
+ *
  * @param quotas the quotas by key; malformed ones are ignored
  * @param reserved the totals of each namespace that has Placements
  */
 record QuotaLedger(
-        PersistentSortedMap<ResourceKey, PlacementQuota> quotas, PersistentSortedMap<Namespace, NamespaceTotals> reserved) {
-    static final QuotaLedger EMPTY = new QuotaLedger(PersistentSortedMap.empty(), PersistentSortedMap.empty());
+        PersistentSortedMap<ResourceKey, PlacementQuota> quotas,
+        PersistentSortedMap<Namespace, NamespaceTotals> reserved) {
+    static final QuotaLedger EMPTY =
+            new QuotaLedger(PersistentSortedMap.empty(), PersistentSortedMap.empty());
 
-    /**
- * A namespace's reservations, in total and per cluster.
- */
-    record NamespaceTotals(ResourceVector total, PersistentSortedMap<ClusterName, ResourceVector> byCluster) {
-        static final NamespaceTotals ZERO = new NamespaceTotals(ResourceVector.ZERO, PersistentSortedMap.empty());
+    /** A namespace's reservations, in total and per cluster. */
+    record NamespaceTotals(
+            ResourceVector total, PersistentSortedMap<ClusterName, ResourceVector> byCluster) {
+        static final NamespaceTotals ZERO =
+                new NamespaceTotals(ResourceVector.ZERO, PersistentSortedMap.empty());
 
-        NamespaceTotals with(CapacityLedger.PlacementUsage before, CapacityLedger.PlacementUsage after) {
+        NamespaceTotals with(
+                CapacityLedger.PlacementUsage before, CapacityLedger.PlacementUsage after) {
             PersistentSortedMap<ClusterName, ResourceVector> totals = byCluster;
             TreeSet<ClusterName> touched = new TreeSet<>(before.reserved().keySet());
             touched.addAll(after.reserved().keySet());
@@ -48,13 +54,12 @@ record QuotaLedger(
                                 ? totals.remove(cluster)
                                 : totals.put(cluster, sum);
             }
-            return new NamespaceTotals(total.replaceTerm(before.totalReserved(), after.totalReserved()), totals);
+            return new NamespaceTotals(
+                    total.replaceTerm(before.totalReserved(), after.totalReserved()), totals);
         }
     }
 
-    /**
- * Returns the ledger updated for a changed quota; {@code after} is null for a deletion.
- */
+    /** Returns the ledger updated for a changed quota; {@code after} is null for a deletion. */
     QuotaLedger with(ResourceKey quota, @Nullable StoredObject after) {
         return new QuotaLedger(
                 Optional.ofNullable(after)
@@ -64,14 +69,16 @@ record QuotaLedger(
                 reserved);
     }
 
-    /**
- * Returns the ledger updated for a changed Placement.
- */
-    QuotaLedger with(Namespace namespace, CapacityLedger.PlacementUsage before, CapacityLedger.PlacementUsage after) {
+    /** Returns the ledger updated for a changed Placement. */
+    QuotaLedger with(
+            Namespace namespace,
+            CapacityLedger.PlacementUsage before,
+            CapacityLedger.PlacementUsage after) {
         if (namespace.isNone() || before.reserved().equals(after.reserved())) {
             return this;
         }
-        NamespaceTotals totals = reserved.get(namespace).orElse(NamespaceTotals.ZERO).with(before, after);
+        NamespaceTotals totals =
+                reserved.get(namespace).orElse(NamespaceTotals.ZERO).with(before, after);
         return new QuotaLedger(
                 quotas,
                 totals.equals(NamespaceTotals.ZERO)
@@ -100,8 +107,9 @@ record QuotaLedger(
     }
 
     /**
- * Returns the limits that a proposed Placement would exceed. A limit applies only if the pod count in its scope grows, so running replicas can stay or move after a quota is lowered.
- */
+     * Returns the limits that a proposed Placement would exceed. A limit applies only if the pod
+     * count in its scope grows, so running replicas can stay or move after a quota is lowered.
+     */
     List<QuotaViolation> excesses(
             Namespace namespace,
             CapacityLedger.PlacementUsage current,
@@ -112,12 +120,15 @@ record QuotaLedger(
                 new QuotaLimit.Reserved(
                         totals.total(),
                         cluster -> totals.byCluster().get(cluster).orElse(ResourceVector.ZERO));
-        QuotaLimit.Reserved placementUsage = new QuotaLimit.Reserved(current.totalReserved(), current::reservedOn);
+        QuotaLimit.Reserved placementUsage =
+                new QuotaLimit.Reserved(current.totalReserved(), current::reservedOn);
         List<QuotaViolation> excesses = new ArrayList<>();
         for (PlacementQuota quota : quotasIn(namespace)) {
             for (QuotaLimit limit : quota.limits(members, namespaceUsage, placementUsage)) {
                 ResourceVector requested =
-                        limit.cluster().map(proposed::reservedOn).orElseGet(proposed::totalReserved);
+                        limit.cluster()
+                                .map(proposed::reservedOn)
+                                .orElseGet(proposed::totalReserved);
                 ResourceVector before =
                         limit.cluster().map(current::reservedOn).orElseGet(current::totalReserved);
                 if (requested.pods() > before.pods() && !limit.admits(requested)) {

@@ -16,32 +16,54 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Derives the initial state of a new control cluster from a backup. Clients and member clusters may have seen revisions, terms and session names issued after the backup, so these counters jump ahead to avoid reuse. <ul> <li><b>Objects</b> keep their content. Their revisions jump with the state's, because a member cluster never accepts a lower revision over a higher one. <li><b>History</b> is cleared. Watches and reads at earlier revisions fail with {@code EXPIRED}. <li><b>The term</b> jumps past any leader elected since, so member clusters reject those leaders. The new log must start at this term. <li><b>Volume epochs</b> are kept and marked {@link Grant#restored}, and their leases are deleted. Writing resumes only after the member clusters report the last writer. Raising the epoch would make a primary discard its writes since its last generation. <li><b>Other leases</b> are kept and expire normally. <li><b>Sessions</b> are kept without results, so their old requests are refused. New sessions get unused names. <li><b>Reservations, limits and the feature level</b> are kept. Nodes report their levels again. </ul>
+ * Derives the initial state of a new control cluster from a backup. Clients and member clusters may
+ * have seen revisions, terms and session names issued after the backup, so these counters jump
+ * ahead to avoid reuse.
+ *
+ * <ul>
+ *   <li><b>Objects</b> keep their content. Their revisions jump with the state's, because a member
+ *       cluster never accepts a lower revision over a higher one.
+ *   <li><b>History</b> is cleared. Watches and reads at earlier revisions fail with {@code
+ *       EXPIRED}.
+ *   <li><b>The term</b> jumps past any leader elected since, so member clusters reject those
+ *       leaders. The new log must start at this term.
+ *   <li><b>Volume epochs</b> are kept and marked {@link Grant#restored}, and their leases are
+ *       deleted. Writing resumes only after the member clusters report the last writer. Raising the
+ *       epoch would make a primary discard its writes since its last generation.
+ *   <li><b>Other leases</b> are kept and expire normally.
+ *   <li><b>Sessions</b> are kept without results, so their old requests are refused. New sessions
+ *       get unused names.
+ *   <li><b>Reservations, limits and the feature level</b> are kept. Nodes report their levels
+ *       again.
+ * </ul>
  */
 public final class RestoredState {
     /**
- * Larger than any plausible number of elections or node starts between a backup and its restore.
- */
+     * Larger than any plausible number of elections or node starts between a backup and its
+     * restore.
+     */
     static final long COUNTER_JUMP = 1L << 20;
 
-    /**
- * A period in which, on long-term average, fewer than {@link #COUNTER_JUMP} changes happen.
- */
+    /** A period in which, on long-term average, fewer than {@link #COUNTER_JUMP} changes happen. */
     private static final Duration AGE_PER_JUMP = Duration.ofMinutes(10);
 
     /**
- * The revision is also the DNS serial, which must increase by less than 2^31 at once (RFC 1982).
- */
+     * The revision is also the DNS serial, which must increase by less than 2^31 at once (RFC
+     * 1982).
+     */
     private static final long MAX_JUMPS = (1L << 30) / COUNTER_JUMP;
 
     private RestoredState() {}
 
     /**
- * Returns the initial state for a restore.
- * @param age the age of the backup; the revision jumps by 2^20 per started ten minutes, up to 2^30
- */
+     * Returns the initial state for a restore.
+     *
+     * @param age the age of the backup; the revision jumps by 2^20 per started ten minutes, up to
+     *     2^30
+     */
     public static FederationState from(FederationState backup, Duration age) {
-        long revisionJump = Math.clamp(age.dividedBy(AGE_PER_JUMP) + 1, 1, MAX_JUMPS) * COUNTER_JUMP;
+        long revisionJump =
+                Math.clamp(age.dividedBy(AGE_PER_JUMP) + 1, 1, MAX_JUMPS) * COUNTER_JUMP;
         Revision newRevision = advance(backup.revision(), revisionJump);
         Set<ResourceKey> volumeLeases =
                 backup.grants().values().stream()

@@ -3,8 +3,8 @@ package dev.portolan.control.state;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.LeaseStore.Lease;
 import dev.portolan.model.placement.PlanCommitter;
-import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
 import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
+import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
 import dev.portolan.model.policy.HardLimit;
 import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.resource.Namespace;
@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The binary format of cached command results in a snapshot. Objects are stored as references, by revision.
+ * The binary format of cached command results in a snapshot. Objects are stored as references, by
+ * revision.
  */
 final class ResultCodec {
     private static final int WRITTEN = 1;
@@ -42,9 +43,7 @@ final class ResultCodec {
 
     private ResultCodec() {}
 
-    /**
- * Returns the object versions that a snapshot must include for this result.
- */
+    /** Returns the object versions that a snapshot must include for this result. */
     static List<StoredObject> referencedObjects(StoreResult result) {
         if (!(result instanceof StoreResult.WriteResult writeResult)) {
             return List.of();
@@ -106,17 +105,22 @@ final class ResultCodec {
                                     objectByRevision.apply(new Revision(in.readLong())),
                                     new Revision(in.readLong())));
             case COMMITTED ->
-                    new StoreResult.PlanResult(new PlanCommitter.Committed(new Revision(in.readLong())));
-            case REFUSED -> new StoreResult.PlanResult(new PlanCommitter.Refused(readShortages(in)));
-            case OVER_QUOTA -> new StoreResult.PlanResult(new PlanCommitter.OverQuota(readExcesses(in)));
+                    new StoreResult.PlanResult(
+                            new PlanCommitter.Committed(new Revision(in.readLong())));
+            case REFUSED ->
+                    new StoreResult.PlanResult(new PlanCommitter.Refused(readShortages(in)));
+            case OVER_QUOTA ->
+                    new StoreResult.PlanResult(new PlanCommitter.OverQuota(readExcesses(in)));
             case STALE -> new StoreResult.PlanResult(new PlanCommitter.Stale(in.readString()));
             case EPOCH_RAISED -> new StoreResult.EpochResult(new EpochStore.Raised(readGrant(in)));
             case EPOCH_REFUSED ->
                     new StoreResult.EpochResult(
-                            new EpochStore.Refused(in.readOptional(() -> readGrant(in)), in.readString()));
+                            new EpochStore.Refused(
+                                    in.readOptional(() -> readGrant(in)), in.readString()));
             case LEASED -> new StoreResult.LeaseResult(readLease(in));
             case DONE -> StoreResult.DONE;
-            case REQUEST_EXPIRED -> new StoreResult.RequestExpired(new RequestId(in.readString(), in.readLong()));
+            case REQUEST_EXPIRED ->
+                    new StoreResult.RequestExpired(new RequestId(in.readString(), in.readLong()));
             case SESSION_OPENED -> new StoreResult.SessionOpened(in.readString());
             case LEVEL_TOO_LOW -> new StoreResult.LevelTooLow(new FeatureLevel(in.readInt()));
             default -> throw new StateFormatException("unknown result tag " + tag);
@@ -252,7 +256,10 @@ final class ResultCodec {
         for (int i = 0; i < count; i++) {
             shortages.add(
                     new CapacityShortage(
-                            new ClusterName(in.readString()), in.readString(), in.readResources(), in.readResources()));
+                            new ClusterName(in.readString()),
+                            in.readString(),
+                            in.readResources(),
+                            in.readResources()));
         }
         return shortages;
     }

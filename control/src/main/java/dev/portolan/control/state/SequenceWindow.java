@@ -6,24 +6,23 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 
 /**
- * An immutable sliding window of values keyed by a positive sequence number, such as watch events by revision.
- * 
- * <p>Versions share structure like those of {@link PersistentSortedMap}, but appending at the top and dropping from the bottom are cheaper. Fewer than {@link SequenceWindowPage#SLOTS} dropped values stay reachable until their page is dropped.
+ * An immutable sliding window of values keyed by a positive sequence number, such as watch events
+ * by revision.
+ *
+ * <p>Versions share structure like those of {@link PersistentSortedMap}, but appending at the top
+ * and dropping from the bottom are cheaper. Fewer than {@link SequenceWindowPage#SLOTS} dropped
+ * values stay reachable until their page is dropped.
  */
 final class SequenceWindow<V> {
     private static final SequenceWindow<?> EMPTY =
             new SequenceWindow<>(PersistentSortedMap.empty(), SequenceWindowPage.empty(0), 0, 0);
 
-    /**
- * All pages but the newest, by page index. Each holds at least one live value.
- */
+    /** All pages but the newest, by page index. Each holds at least one live value. */
     private final PersistentSortedMap<Long, SequenceWindowPage<V>> olderPages;
 
     private final SequenceWindowPage<V> newestPage;
 
-    /**
- * Values up to and including this sequence number are logically removed.
- */
+    /** Values up to and including this sequence number are logically removed. */
     private final long droppedUpTo;
 
     private final int size;
@@ -54,41 +53,45 @@ final class SequenceWindow<V> {
                 : Optional.ofNullable(page(SequenceWindowPage.pageIndexOf(sequence)).get(sequence));
     }
 
-    /**
- * Returns the value with the lowest sequence number.
- */
+    /** Returns the value with the lowest sequence number. */
     Optional<V> first() {
         return Optional.ofNullable(firstPage(olderPages).firstAfter(droppedUpTo));
     }
 
-    /**
- * Returns the lowest sequence number. The window must not be empty.
- */
+    /** Returns the lowest sequence number. The window must not be empty. */
     long firstSequence() {
         return firstPage(olderPages).firstSequenceAfter(droppedUpTo);
     }
 
     /**
- * Returns a window with the value added.
- * @throws IllegalArgumentException if the sequence number is in use or in the dropped range
- */
+     * Returns a window with the value added.
+     *
+     * @throws IllegalArgumentException if the sequence number is in use or in the dropped range
+     */
     SequenceWindow<V> with(long sequence, V value) {
         if (sequence <= droppedUpTo || get(sequence).isPresent()) {
-            throw new IllegalArgumentException("sequence number " + sequence + " is in use or was dropped");
+            throw new IllegalArgumentException(
+                    "sequence number " + sequence + " is in use or was dropped");
         }
         long pageIndex = SequenceWindowPage.pageIndexOf(sequence);
         SequenceWindowPage<V> page = page(pageIndex).with(sequence, value);
         if (pageIndex < newestPage.pageIndex()) {
-            return new SequenceWindow<>(olderPages.put(pageIndex, page), newestPage, droppedUpTo, size + 1);
+            return new SequenceWindow<>(
+                    olderPages.put(pageIndex, page), newestPage, droppedUpTo, size + 1);
         }
-        boolean retireNewestPage = pageIndex > newestPage.pageIndex() && newestPage.countAfter(droppedUpTo) > 0;
+        boolean retireNewestPage =
+                pageIndex > newestPage.pageIndex() && newestPage.countAfter(droppedUpTo) > 0;
         return new SequenceWindow<>(
-                retireNewestPage ? olderPages.put(newestPage.pageIndex(), newestPage) : olderPages, page, droppedUpTo, size + 1);
+                retireNewestPage ? olderPages.put(newestPage.pageIndex(), newestPage) : olderPages,
+                page,
+                droppedUpTo,
+                size + 1);
     }
 
     /**
- * Returns a window without the values up to and including {@code sequence}. These numbers cannot be used again.
- */
+     * Returns a window without the values up to and including {@code sequence}. These numbers
+     * cannot be used again.
+     */
     SequenceWindow<V> dropUpTo(long sequence) {
         if (sequence <= droppedUpTo) {
             return this;
@@ -106,9 +109,7 @@ final class SequenceWindow<V> {
         }
     }
 
-    /**
- * Visits the values above {@code sequence} in ascending order.
- */
+    /** Visits the values above {@code sequence} in ascending order. */
     void visitAfter(long sequence, ObjLongConsumer<V> visitor) {
         long from = Math.max(sequence, droppedUpTo);
         olderPages.visitFrom(
@@ -120,9 +121,7 @@ final class SequenceWindow<V> {
         newestPage.visitAfter(from, visitor);
     }
 
-    /**
- * Returns all values in sequence order.
- */
+    /** Returns all values in sequence order. */
     List<V> values() {
         List<V> values = new ArrayList<>(size);
         visitAfter(droppedUpTo, (value, sequence) -> values.add(value));
@@ -135,7 +134,8 @@ final class SequenceWindow<V> {
                 : olderPages.get(pageIndex).orElseGet(() -> SequenceWindowPage.empty(pageIndex));
     }
 
-    private SequenceWindowPage<V> firstPage(PersistentSortedMap<Long, SequenceWindowPage<V>> pages) {
+    private SequenceWindowPage<V> firstPage(
+            PersistentSortedMap<Long, SequenceWindowPage<V>> pages) {
         return pages.isEmpty() ? newestPage : pages.first().orElseThrow().getValue();
     }
 }

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.ObjLongConsumer;
 
 /**
- * A page of a {@link SequenceWindow}, with one slot for each of {@link #SLOTS} consecutive sequence numbers. Immutable.
+ * A page of a {@link SequenceWindow}, with one slot for each of {@link #SLOTS} consecutive sequence
+ * numbers. Immutable.
  */
 final class SequenceWindowPage<V> {
     static final int SLOTS = 16;
@@ -53,9 +54,7 @@ final class SequenceWindowPage<V> {
         return slot < SLOTS ? valueAt(slot) : null;
     }
 
-    /**
- * Returns the sequence number of the value that {@link #firstAfter} finds.
- */
+    /** Returns the sequence number of the value that {@link #firstAfter} finds. */
     long firstSequenceAfter(long sequence) {
         return pageIndex * SLOTS + usedSlotAfter(sequence);
     }

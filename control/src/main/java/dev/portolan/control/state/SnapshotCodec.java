@@ -21,14 +21,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The binary format of a {@link FederationState}. Equal states encode to identical bytes. Each object version is stored once and referenced by its revision.
- * 
- * <p>Any change needs a new format version, and old versions must stay readable. All nodes at the same feature level can read each other's snapshots.
+ * The binary format of a {@link FederationState}. Equal states encode to identical bytes. Each
+ * object version is stored once and referenced by its revision.
+ *
+ * <p>Any change needs a new format version, and old versions must stay readable. All nodes at the
+ * same feature level can read each other's snapshots.
  */
 public final class SnapshotCodec {
-    /**
- * The first format, without feature levels, limits, or the evicted sequence of sessions.
- */
+    /** The first format, without feature levels, limits, or the evicted sequence of sessions. */
     private static final int FORMAT_1 = 1;
 
     private static final int FORMAT = 2;
@@ -42,9 +42,10 @@ public final class SnapshotCodec {
     }
 
     /**
- * Streams a state to {@code target}.
- * @throws java.io.UncheckedIOException if writing fails
- */
+     * Streams a state to {@code target}.
+     *
+     * @throws java.io.UncheckedIOException if writing fails
+     */
     public static void write(FederationState state, OutputStream target) {
         BinaryWriter out = new BinaryWriter(target);
         out.writeTag(FORMAT);
@@ -64,18 +65,20 @@ public final class SnapshotCodec {
     }
 
     /**
- * Decodes a state.
- * @throws StateFormatException if the data is malformed or in an unsupported format
- */
+     * Decodes a state.
+     *
+     * @throws StateFormatException if the data is malformed or in an unsupported format
+     */
     public static FederationState decode(byte[] bytes) {
         return read(new BinaryReader(bytes));
     }
 
     /**
- * Reads a state from a stream.
- * @throws StateFormatException if the data is malformed or in an unsupported format
- * @throws java.io.UncheckedIOException if reading fails
- */
+     * Reads a state from a stream.
+     *
+     * @throws StateFormatException if the data is malformed or in an unsupported format
+     * @throws java.io.UncheckedIOException if reading fails
+     */
     public static FederationState read(InputStream source) {
         return read(new BinaryReader(source));
     }
@@ -92,7 +95,9 @@ public final class SnapshotCodec {
                             + FORMAT);
         }
         StateMachineConfig config =
-                format == FORMAT_1 ? StateMachineConfig.initial(RetentionLimits.INITIAL) : readConfig(in);
+                format == FORMAT_1
+                        ? StateMachineConfig.initial(RetentionLimits.INITIAL)
+                        : readConfig(in);
         Revision revision = new Revision(in.readLong());
         Term term = new Term(in.readLong());
         Revision compactedRevision = new Revision(in.readLong());
@@ -124,8 +129,7 @@ public final class SnapshotCodec {
         out.writeNumber(config.level().value());
         CommandCodec.encodeLimits(out, config.limits());
         out.writeNumber(config.reports().size());
-        config
-                .reports()
+        config.reports()
                 .visitFrom(
                         "",
                         (node, level) -> {
@@ -205,12 +209,16 @@ public final class SnapshotCodec {
             out.writeTag(tag(event.type()));
             out.writeNumber(event.revision().value());
             out.writeNumber(event.object().revision().value());
-            out.writeOptional(event.previous(), object -> out.writeNumber(object.revision().value()));
+            out.writeOptional(
+                    event.previous(), object -> out.writeNumber(object.revision().value()));
         });
     }
 
     private static WatchHistory readHistory(
-            BinaryReader in, Map<Revision, StoredObject> versions, Revision compactedRevision, RetentionLimits limits) {
+            BinaryReader in,
+            Map<Revision, StoredObject> versions,
+            Revision compactedRevision,
+            RetentionLimits limits) {
         WatchHistory history = WatchHistory.startingAt(compactedRevision);
         int count = in.readCount();
         for (int i = 0; i < count; i++) {
@@ -278,7 +286,9 @@ public final class SnapshotCodec {
             long highestSequence = in.readLong();
             long evictedSequence =
                     format == FORMAT_1
-                            ? Math.max(0, highestSequence - RetentionLimits.INITIAL.requestsPerClient())
+                            ? Math.max(
+                                    0,
+                                    highestSequence - RetentionLimits.INITIAL.requestsPerClient())
                             : in.readLong();
             SequenceWindow<StoreResult> results = SequenceWindow.empty();
             int resultCount = in.readCount();
@@ -286,14 +296,20 @@ public final class SnapshotCodec {
                 results =
                         results.with(
                                 in.readLong(),
-                                ResultCodec.read(in, revision -> requireVersion(versions, revision)));
+                                ResultCodec.read(
+                                        in, revision -> requireVersion(versions, revision)));
             }
-            clients = clients.put(name, new ClientSessions.Session(name, lastUsedTick, highestSequence, evictedSequence, results));
+            clients =
+                    clients.put(
+                            name,
+                            new ClientSessions.Session(
+                                    name, lastUsedTick, highestSequence, evictedSequence, results));
         }
         return new ClientSessions(clients, tick, openedCount);
     }
 
-    private static StoredObject requireVersion(Map<Revision, StoredObject> versions, Revision revision) {
+    private static StoredObject requireVersion(
+            Map<Revision, StoredObject> versions, Revision revision) {
         StoredObject object = versions.get(revision);
         if (object == null) {
             throw new StateFormatException(

@@ -1,7 +1,8 @@
 package dev.portolan.control.state;
 
 /**
- * A failure to decode a stored command or snapshot, because it is corrupt or was written by a newer version.
+ * A failure to decode a stored command or snapshot, because it is corrupt or was written by a newer
+ * version.
  */
 public final class StateFormatException extends RuntimeException {
     private static final long serialVersionUID = 1L;

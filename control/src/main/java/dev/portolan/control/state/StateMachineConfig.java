@@ -4,11 +4,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replicated configuration of the state machine itself: its feature level and retention limits. Immutable.
+ * The replicated configuration of the state machine itself: its feature level and retention limits.
+ * Immutable.
+ *
  * @param level the active feature level
  * @param reports the highest level that each node supports, by node name
  */
-record StateMachineConfig(FeatureLevel level, PersistentSortedMap<String, FeatureLevel> reports, RetentionLimits limits) {
+record StateMachineConfig(
+        FeatureLevel level,
+        PersistentSortedMap<String, FeatureLevel> reports,
+        RetentionLimits limits) {
     static StateMachineConfig initial(RetentionLimits limits) {
         return new StateMachineConfig(FeatureLevel.FIRST, PersistentSortedMap.empty(), limits);
     }
@@ -26,8 +31,9 @@ record StateMachineConfig(FeatureLevel level, PersistentSortedMap<String, Featur
     }
 
     /**
- * Returns a copy at the requested level if that level is higher and all listed nodes support it, dropping the reports of other nodes. Otherwise returns this.
- */
+     * Returns a copy at the requested level if that level is higher and all listed nodes support
+     * it, dropping the reports of other nodes. Otherwise returns this.
+     */
     StateMachineConfig with(StoreCommand.RaiseLevel raise) {
         if (level.includes(raise.level()) || !allSupport(raise.level(), raise.nodes())) {
             return this;

@@ -5,7 +5,9 @@ import dev.portolan.model.resource.WatchEvent;
 import java.util.List;
 
 /**
- * The effect of applying one command: the next state, the result for the proposer, and the watch events.
+ * The effect of applying one command: the next state, the result for the proposer, and the watch
+ * events.
+ *
  * @param next the new state; the same instance if nothing changed
  * @param events one event per changed object, in revision order
  */

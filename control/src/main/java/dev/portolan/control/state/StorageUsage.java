@@ -16,9 +16,7 @@ public final class StorageUsage {
     /** The memory of an object's key and of its entries in the store's and the loops' indexes. */
     private static final int BYTES_PER_OBJECT = 512;
 
-    /**
- * A number of objects and their memory. May be negative when it represents a difference.
- */
+    /** A number of objects and their memory. May be negative when it represents a difference. */
     public record Amount(long objects, long bytes) {
         public static final Amount ZERO = new Amount(0, 0);
 

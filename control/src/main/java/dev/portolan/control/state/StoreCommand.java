@@ -16,16 +16,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A command of the replicated state machine, the only way to change its state. A new command takes the next tag in {@link CommandCodec}; tags are never reused.
+ * A command of the replicated state machine, the only way to change its state. A new command takes
+ * the next tag in {@link CommandCodec}; tags are never reused.
  */
 public sealed interface StoreCommand {
-    /**
- * Applies a list of writes atomically.
- */
+    /** Applies a list of writes atomically. */
     record Transact(List<Write> writes) implements StoreCommand {
         /**
- * @throws IllegalArgumentException if there are no writes, or two have the same key
- */
+         * @throws IllegalArgumentException if there are no writes, or two have the same key
+         */
         public Transact {
             writes = List.copyOf(writes);
             if (writes.isEmpty()) {
@@ -47,14 +46,13 @@ public sealed interface StoreCommand {
         }
     }
 
-    /**
- * Stores a Placement if its member clusters still have the capacity.
- */
+    /** Stores a Placement if its member clusters still have the capacity. */
     record CommitPlan(PlanCommitter.Commit commit) implements StoreCommand {}
 
     /**
- * Advances a volume group's fencing epoch and assigns its primary; see {@link dev.portolan.model.volume.EpochStore#raise}.
- */
+     * Advances a volume group's fencing epoch and assigns its primary; see {@link
+     * dev.portolan.model.volume.EpochStore#raise}.
+     */
     record RaiseEpoch(
             GroupName group,
             Epoch expected,
@@ -65,14 +63,16 @@ public sealed interface StoreCommand {
             implements StoreCommand {}
 
     /**
- * Acquires or renews a lease until {@code now + ttl}. The caller supplies the time, which keeps the state machine deterministic.
- */
-    record AcquireLease(String name, String holder, Duration ttl, Instant now) implements StoreCommand {
+     * Acquires or renews a lease until {@code now + ttl}. The caller supplies the time, which keeps
+     * the state machine deterministic.
+     */
+    record AcquireLease(String name, String holder, Duration ttl, Instant now)
+            implements StoreCommand {
         private static final Duration MAX_TTL = Duration.ofDays(366);
 
         /**
- * @throws IllegalArgumentException if the TTL is not positive or exceeds 366 days
- */
+         * @throws IllegalArgumentException if the TTL is not positive or exceeds 366 days
+         */
         public AcquireLease {
             if (ttl.isNegative() || ttl.isZero() || ttl.compareTo(MAX_TTL) > 0) {
                 throw new IllegalArgumentException(
@@ -85,30 +85,23 @@ public sealed interface StoreCommand {
         }
     }
 
-    /**
- * Releases a lease if {@code holder} holds it.
- */
+    /** Releases a lease if {@code holder} holds it. */
     record ReleaseLease(String name, String holder) implements StoreCommand {}
 
-    /**
- * Records a new leader's term, which fences earlier leaders. Changes no object.
- */
+    /** Records a new leader's term, which fences earlier leaders. Changes no object. */
     record BeginTerm(Term term) implements StoreCommand {}
 
-    /**
- * Sets the retention limits on all replicas.
- */
+    /** Sets the retention limits on all replicas. */
     record Configure(RetentionLimits limits) implements StoreCommand {}
 
-    /**
- * Records the highest feature level that a node supports.
- */
+    /** Records the highest feature level that a node supports. */
     record ReportLevel(String node, FeatureLevel level) implements StoreCommand {}
 
     /**
- * Activates a higher feature level if every node has reported support for it.
- * @param nodes the names of all control nodes
- */
+     * Activates a higher feature level if every node has reported support for it.
+     *
+     * @param nodes the names of all control nodes
+     */
     record RaiseLevel(FeatureLevel level, List<String> nodes) implements StoreCommand {
         public RaiseLevel {
             nodes = List.copyOf(nodes);
@@ -119,14 +112,14 @@ public sealed interface StoreCommand {
     }
 
     /**
- * Opens a client session and returns its unique name in {@link StoreResult.SessionOpened}. This command is not deduplicated: each application opens a new session.
- * @param label a human-readable prefix for the name
- */
+     * Opens a client session and returns its unique name in {@link StoreResult.SessionOpened}. This
+     * command is not deduplicated: each application opens a new session.
+     *
+     * @param label a human-readable prefix for the name
+     */
     record OpenSession(String label) implements StoreCommand {}
 
-    /**
- * Returns the lowest feature level at which this command may be proposed.
- */
+    /** Returns the lowest feature level at which this command may be proposed. */
     default FeatureLevel requiredLevel() {
         return this instanceof OpenSession ? FeatureLevel.CLIENT_SESSIONS : FeatureLevel.FIRST;
     }

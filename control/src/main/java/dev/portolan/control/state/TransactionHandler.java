@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies {@link StoreCommand.Transact} atomically: all preconditions are checked before the first write.
+ * Applies {@link StoreCommand.Transact} atomically: all preconditions are checked before the first
+ * write.
  */
 final class TransactionHandler {
     private TransactionHandler() {}
@@ -24,7 +25,8 @@ final class TransactionHandler {
             currentObjects.add(actual);
             Optional<WriteOutcome> refusal = checkPrecondition(write, actual);
             if (refusal.isPresent()) {
-                return new StateTransition(state, new StoreResult.WriteResult(refusal.get()), List.of());
+                return new StateTransition(
+                        state, new StoreResult.WriteResult(refusal.get()), List.of());
             }
         }
         FederationState next = state;
@@ -43,10 +45,13 @@ final class TransactionHandler {
             }
         }
         return new StateTransition(
-                next, new StoreResult.WriteResult(new WriteOutcome.Written(next.revision(), objects)), events);
+                next,
+                new StoreResult.WriteResult(new WriteOutcome.Written(next.revision(), objects)),
+                events);
     }
 
-    private static Optional<WriteOutcome> checkPrecondition(Write write, Optional<StoredObject> actual) {
+    private static Optional<WriteOutcome> checkPrecondition(
+            Write write, Optional<StoredObject> actual) {
         return switch (write) {
             case Write.Create create -> actual.map(WriteOutcome.AlreadyExists::new);
             case Write.Update update -> checkPrecondition(write, actual, update.expected());
@@ -63,9 +68,7 @@ final class TransactionHandler {
                 .map(revision -> new WriteOutcome.Conflict(actual.get(), revision));
     }
 
-    /**
- * Applies one write. Returns empty for an update that changes nothing.
- */
+    /** Applies one write. Returns empty for an update that changes nothing. */
     private static Optional<FederationState.Change> applyWrite(
             FederationState state, Write write, Optional<StoredObject> before) {
         return switch (write) {

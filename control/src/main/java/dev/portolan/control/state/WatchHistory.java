@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The newest changes, within {@link RetentionLimits#historyChanges} and {@link RetentionLimits#historyBytes}.
- * Immutable.
+ * The newest changes, within {@link RetentionLimits#historyChanges} and {@link
+ * RetentionLimits#historyBytes}. Immutable.
  *
  * @param changes by their revisions
  * @param compactedRevision changes after this revision are all known
@@ -27,8 +27,9 @@ record WatchHistory(
     static final WatchHistory EMPTY = startingAt(Revision.ZERO);
 
     /**
- * An event with a copy of its revision and sizes. Eviction reads only these, which avoids CPU cache misses on the old event.
- */
+     * An event with a copy of its revision and sizes. Eviction reads only these, which avoids CPU
+     * cache misses on the old event.
+     */
     record Change(
             WatchEvent event, long revision, long weight, long memoryBytes, long retainedBytes) {
         static Change of(WatchEvent event) {
@@ -43,16 +44,12 @@ record WatchHistory(
         }
     }
 
-    /**
- * Returns an empty history that starts after the given revision.
- */
+    /** Returns an empty history that starts after the given revision. */
     static WatchHistory startingAt(Revision compactedRevision) {
         return new WatchHistory(SequenceWindow.empty(), compactedRevision, 0, 0, 0);
     }
 
-    /**
- * Adds a change and evicts the oldest changes that exceed the limits.
- */
+    /** Adds a change and evicts the oldest changes that exceed the limits. */
     WatchHistory append(WatchEvent event, RetentionLimits limits) {
         Change change = Change.of(event);
         return new WatchHistory(
@@ -65,8 +62,8 @@ record WatchHistory(
     }
 
     /**
- * Adds a change, and also bounds the memory once {@link FeatureLevel#BOUNDED_MEMORY} is active.
- */
+     * Adds a change, and also bounds the memory once {@link FeatureLevel#BOUNDED_MEMORY} is active.
+     */
     WatchHistory append(WatchEvent event, StateMachineConfig config) {
         RetentionLimits limits = config.limits();
         WatchHistory next = append(event, limits);
@@ -83,7 +80,8 @@ record WatchHistory(
         return trimTo(limits, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    private WatchHistory trimTo(RetentionLimits limits, long maxMemoryBytes, long maxRetainedBytes) {
+    private WatchHistory trimTo(
+            RetentionLimits limits, long maxMemoryBytes, long maxRetainedBytes) {
         long retainedLeft = retainedBytes;
         long retainedMemoryBytes = memoryBytes;
         SequenceWindow<Change> retained = changes;
@@ -103,7 +101,12 @@ record WatchHistory(
         }
         return retained.size() == changes.size()
                 ? this
-                : new WatchHistory(retained, new Revision(compactedUpTo), retainedBytes, retainedMemoryBytes, retainedLeft);
+                : new WatchHistory(
+                        retained,
+                        new Revision(compactedUpTo),
+                        retainedBytes,
+                        retainedMemoryBytes,
+                        retainedLeft);
     }
 
     boolean covers(Revision from) {
@@ -116,9 +119,7 @@ record WatchHistory(
         return events;
     }
 
-    /**
- * Returns all retained events, oldest first.
- */
+    /** Returns all retained events, oldest first. */
     List<WatchEvent> events() {
         return eventsAfter(Revision.ZERO);
     }

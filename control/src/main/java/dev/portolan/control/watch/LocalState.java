@@ -1,7 +1,7 @@
 package dev.portolan.control.watch;
 
-import dev.portolan.control.state.StateTransition;
 import dev.portolan.control.state.FederationState;
+import dev.portolan.control.state.StateTransition;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore.Subscription;
@@ -22,12 +22,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
- * The holder of this node's current {@link FederationState} and the watches on it. Writers replace the state under a lock; readers get the latest immutable state without locking. Thread-safe.
+ * The holder of this node's current {@link FederationState} and the watches on it. Writers replace
+ * the state under a lock; readers get the latest immutable state without locking. Thread-safe.
  */
 public final class LocalState implements AutoCloseable {
     /**
- * The number of undelivered events above which a watch is closed. A watch is also closed when its oldest undelivered event leaves the history, so that slow watchers do not retain compacted objects.
- */
+     * The number of undelivered events above which a watch is closed. A watch is also closed when
+     * its oldest undelivered event leaves the history, so that slow watchers do not retain
+     * compacted objects.
+     */
     public static final int DEFAULT_MAX_BACKLOG = 65_536;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -44,8 +47,8 @@ public final class LocalState implements AutoCloseable {
     }
 
     /**
- * @param maxBacklog the number of undelivered events above which a watch is closed
- */
+     * @param maxBacklog the number of undelivered events above which a watch is closed
+     */
     public LocalState(FederationState state, int maxBacklog) {
         this.state = state;
         this.maxBacklog = maxBacklog;
@@ -55,9 +58,7 @@ public final class LocalState implements AutoCloseable {
         return state;
     }
 
-    /**
- * Applies one transition to the current state and publishes its events.
- */
+    /** Applies one transition to the current state and publishes its events. */
     public StateTransition advance(Function<FederationState, StateTransition> step) {
         lock.lock();
         try {
@@ -73,8 +74,9 @@ public final class LocalState implements AutoCloseable {
     }
 
     /**
- * Installs a state from a snapshot. Watches continue if its history contains all changes since the old state, and otherwise end with {@code EXPIRED}.
- */
+     * Installs a state from a snapshot. Watches continue if its history contains all changes since
+     * the old state, and otherwise end with {@code EXPIRED}.
+     */
     public void replace(FederationState restored) {
         lock.lock();
         try {
@@ -96,9 +98,10 @@ public final class LocalState implements AutoCloseable {
     }
 
     /**
- * Waits until the local state reaches {@code revision}.
- * @return false on timeout, interrupt or close
- */
+     * Waits until the local state reaches {@code revision}.
+     *
+     * @return false on timeout, interrupt or close
+     */
     public boolean awaitRevision(Revision revision, Duration timeout) {
         if (!revision.isAfter(state.revision())) {
             return true;
@@ -122,18 +125,18 @@ public final class LocalState implements AutoCloseable {
     }
 
     /**
- * Implements {@link dev.portolan.model.resource.ResourceStore#listAt} on the current state, without waiting for the revision.
- */
+     * Implements {@link dev.portolan.model.resource.ResourceStore#listAt} on the current state,
+     * without waiting for the revision.
+     */
     public ResourceList listAt(ResourceType type, Namespace namespace, Revision revision) {
         FederationState current = state;
         List<StoredObject> items =
-                current.listAt(type, namespace, revision).orElseThrow(() -> expired(revision, current));
+                current.listAt(type, namespace, revision)
+                        .orElseThrow(() -> expired(revision, current));
         return new ResourceList(revision, items);
     }
 
-    /**
- * Implements {@link dev.portolan.model.resource.ResourceStore#watch}.
- */
+    /** Implements {@link dev.portolan.model.resource.ResourceStore#watch}. */
     public Subscription watch(
             List<ResourceType> types, Namespace namespace, Revision from, WatchListener listener) {
         lock.lock();
@@ -142,9 +145,16 @@ public final class LocalState implements AutoCloseable {
                 throw new StoreException(Reason.CLOSED, "the store is closed");
             }
             FederationState current = state;
-            List<WatchEvent> initialEvents = current.changesAfter(from).orElseThrow(() -> expired(from, current));
+            List<WatchEvent> initialEvents =
+                    current.changesAfter(from).orElseThrow(() -> expired(from, current));
             StoreWatch watch =
-                    new StoreWatch(Set.copyOf(types), namespace, from, listener, maxBacklog, this::unregister);
+                    new StoreWatch(
+                            Set.copyOf(types),
+                            namespace,
+                            from,
+                            listener,
+                            maxBacklog,
+                            this::unregister);
             watch.start(initialEvents);
             watches.add(watch);
             return watch;
@@ -162,9 +172,7 @@ public final class LocalState implements AutoCloseable {
         }
     }
 
-    /**
- * Ends all watches and rejects new ones. Reads still work.
- */
+    /** Ends all watches and rejects new ones. Reads still work. */
     @Override
     public void close() {
         lock.lock();
@@ -195,7 +203,10 @@ public final class LocalState implements AutoCloseable {
         return revision.isAfter(state.revision())
                 ? new StoreException(
                         Reason.UNAVAILABLE,
-                        "revision " + revision + " has not been applied yet: this node is at " + state.revision())
+                        "revision "
+                                + revision
+                                + " has not been applied yet: this node is at "
+                                + state.revision())
                 : new StoreException(
                         Reason.EXPIRED,
                         "revision "

@@ -22,7 +22,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * One watch on the store: its filter, its bounded backlog of events, and the virtual thread that calls its listener.
+ * One watch on the store: its filter, its bounded backlog of events, and the virtual thread that
+ * calls its listener.
  */
 final class StoreWatch implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
@@ -58,25 +59,25 @@ final class StoreWatch implements Subscription {
     }
 
     /**
- * Starts delivery with the events replayed from the history, which may exceed the backlog limit.
- */
+     * Starts delivery with the events replayed from the history, which may exceed the backlog
+     * limit.
+     */
     void start(List<WatchEvent> initialEvents) {
         initialEvents.stream().filter(this::matches).forEach(backlog::add);
         Thread.ofVirtual().name("watch-from-" + startRevision).start(this::run);
     }
 
-    /**
- * Returns the watched types; an empty set means all types.
- */
+    /** Returns the watched types; an empty set means all types. */
     Set<ResourceType> types() {
         return types;
     }
 
     /**
- * Queues an event if it matches the filter.
- * @param compactedRevision the revision up to which the history is compacted
- * @return false if the watch is closed or has just been terminated for falling behind
- */
+     * Queues an event if it matches the filter.
+     *
+     * @param compactedRevision the revision up to which the history is compacted
+     * @return false if the watch is closed or has just been terminated for falling behind
+     */
     boolean offer(WatchEvent event, Revision compactedRevision) {
         if (!matches(event)) {
             return true;
@@ -92,7 +93,8 @@ final class StoreWatch implements Subscription {
                 return false;
             }
             if (!backlog.getFirst().revision().isAfter(compactedRevision)) {
-                terminateLocked(fellBehind("the history, which begins at revision " + compactedRevision));
+                terminateLocked(
+                        fellBehind("the history, which begins at revision " + compactedRevision));
                 return false;
             }
             workAvailable.signal();
@@ -102,9 +104,7 @@ final class StoreWatch implements Subscription {
         }
     }
 
-    /**
- * Ends the watch with an error and discards its backlog.
- */
+    /** Ends the watch with an error and discards its backlog. */
     void terminate(StoreException reason) {
         lock.lock();
         try {
@@ -137,7 +137,8 @@ final class StoreWatch implements Subscription {
 
     private static StoreException fellBehind(String detail) {
         return new StoreException(
-                Reason.EXPIRED, "the watcher has fallen behind " + detail + ": list, and watch again");
+                Reason.EXPIRED,
+                "the watcher has fallen behind " + detail + ": list, and watch again");
     }
 
     private boolean matches(WatchEvent event) {
@@ -172,14 +173,14 @@ final class StoreWatch implements Subscription {
             listener.onEvents(batch);
         } catch (RuntimeException | StackOverflowError e) {
             LOG.error("watch=ended from={} cause=\"its listener failed\"", startRevision, e);
-            terminate(new StoreException(Reason.EXPIRED, "the watcher failed: list, and watch again", e));
+            terminate(
+                    new StoreException(
+                            Reason.EXPIRED, "the watcher failed: list, and watch again", e));
             onClosed.accept(this);
         }
     }
 
-    /**
- * Waits for the next batch of events. Returns an empty list when the watch has ended.
- */
+    /** Waits for the next batch of events. Returns an empty list when the watch has ended. */
     private List<WatchEvent> takeBatch() throws InterruptedException {
         lock.lock();
         try {

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The active watches, indexed by resource type so that an event is offered only to watches that may match it. Not thread-safe; {@link LocalState} guards it with its lock.
+ * The active watches, indexed by resource type so that an event is offered only to watches that may
+ * match it. Not thread-safe; {@link LocalState} guards it with its lock.
  */
 final class WatchRegistry {
     private final Map<ResourceType, Set<StoreWatch>> byType = new HashMap<>();
@@ -41,14 +42,19 @@ final class WatchRegistry {
     }
 
     /**
- * Offers events to the watches and removes the watches that have ended.
- * @param compactedRevision the revision up to which the history is compacted
- */
+     * Offers events to the watches and removes the watches that have ended.
+     *
+     * @param compactedRevision the revision up to which the history is compacted
+     */
     void publish(List<WatchEvent> events, Revision compactedRevision) {
         List<StoreWatch> ended = new ArrayList<>();
         for (WatchEvent event : events) {
             offer(event, compactedRevision, allTypeWatches, ended);
-            offer(event, compactedRevision, byType.getOrDefault(event.object().key().type(), Set.of()), ended);
+            offer(
+                    event,
+                    compactedRevision,
+                    byType.getOrDefault(event.object().key().type(), Set.of()),
+                    ended);
         }
         ended.forEach(this::remove);
     }
@@ -61,7 +67,10 @@ final class WatchRegistry {
     }
 
     private static void offer(
-            WatchEvent event, Revision compactedRevision, Set<StoreWatch> watches, List<StoreWatch> ended) {
+            WatchEvent event,
+            Revision compactedRevision,
+            Set<StoreWatch> watches,
+            List<StoreWatch> ended) {
         for (StoreWatch watch : watches) {
             if (!watch.offer(event, compactedRevision)) {
                 ended.add(watch);

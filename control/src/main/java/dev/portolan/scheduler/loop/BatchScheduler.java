@@ -1,24 +1,23 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.commit.CommitBuilder;
-import dev.portolan.scheduler.loop.queue.WorkQueue;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
-import dev.portolan.scheduler.loop.view.SchedulingView;
-import dev.portolan.scheduler.loop.cache.GangScheduling;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-import dev.portolan.scheduler.loop.batch.SchedulingOrder;
-
-import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.batch.SchedulingOrder;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.GangScheduling;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.scheduler.loop.commit.CommitBuilder;
+import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
+import dev.portolan.scheduler.loop.queue.WorkQueue;
+import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.view.SchedulingView;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,7 +36,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Schedules a batch of workloads one by one, so that each decision sees the reservations of the earlier ones. A workload whose decision throws is skipped and reported, and does not affect the rest. Not thread-safe.
+ * Schedules a batch of workloads one by one, so that each decision sees the reservations of the
+ * earlier ones. A workload whose decision throws is skipped and reported, and does not affect the
+ * rest. Not thread-safe.
  */
 final class BatchScheduler {
     private final PlacementDecider decider;
@@ -50,8 +51,9 @@ final class BatchScheduler {
     private final GracePeriodTimers dependencyGrace = new GracePeriodTimers();
 
     /**
- * Grace periods of preemptors whose nominated capacity does not currently appear in the members' reports.
- */
+     * Grace periods of preemptors whose nominated capacity does not currently appear in the
+     * members' reports.
+     */
     private final GracePeriodTimers nominationGrace = new GracePeriodTimers();
 
     BatchScheduler(
@@ -67,7 +69,8 @@ final class BatchScheduler {
         this.gangs = new GangScheduling(cache, workloads);
         this.inFlight = inFlight;
         this.view = view;
-        this.commitBuilder = new CommitBuilder(decider, cache, workloads, inFlight, view, nominationGrace);
+        this.commitBuilder =
+                new CommitBuilder(decider, cache, workloads, inFlight, view, nominationGrace);
         this.workQueue = workQueue;
     }
 
@@ -83,15 +86,19 @@ final class BatchScheduler {
     }
 
     /**
- * Returns the placements whose wait for dependencies or for nominated capacity has just expired.
- */
+     * Returns the placements whose wait for dependencies or for nominated capacity has just
+     * expired.
+     */
     List<ResourceKey> pollExpired(Instant now) {
-        return Stream.of(dependencyGrace, nominationGrace).flatMap(timers -> timers.pollExpired(now).stream()).toList();
+        return Stream.of(dependencyGrace, nominationGrace)
+                .flatMap(timers -> timers.pollExpired(now).stream())
+                .toList();
     }
 
     /**
- * Returns the new placements that wait for a called service or a required affinity target to be placed.
- */
+     * Returns the new placements that wait for a called service or a required affinity target to be
+     * placed.
+     */
     List<ResourceKey> awaitingDependencies() {
         return dependencyGrace.keys();
     }
@@ -102,11 +109,11 @@ final class BatchScheduler {
                 .min(Instant::compareTo);
     }
 
-    /**
- * Returns the unplaced gang members that must join the batch, except for those in flight.
- */
+    /** Returns the unplaced gang members that must join the batch, except for those in flight. */
     List<ResourceKey> missingGangMembers(Map<ResourceKey, SelectedWorkload> selected) {
-        return gangs.missingMembers(selected).stream().filter(key -> !inFlight.contains(key)).toList();
+        return gangs.missingMembers(selected).stream()
+                .filter(key -> !inFlight.contains(key))
+                .toList();
     }
 
     /** Stops a workload that has lost its policy; see {@link CommitBuilder#stop}. */
@@ -115,7 +122,8 @@ final class BatchScheduler {
     }
 
     /** See {@link CommitBuilder#evictFromDrained}. */
-    Optional<SchedulingEffect.Commit> evictFromDrained(ResourceKey placement, Term term, Instant now) {
+    Optional<SchedulingEffect.Commit> evictFromDrained(
+            ResourceKey placement, Term term, Instant now) {
         return commitBuilder.evictFromDrained(placement, term, now);
     }
 
@@ -125,18 +133,24 @@ final class BatchScheduler {
     }
 
     /**
- * Schedules a batch and returns a commit for each placement that changes. Those placements are then in flight. Higher priorities go first; within a priority, existing placements go before new ones.
- */
-    List<SchedulingEffect.Commit> schedule(Map<ResourceKey, SelectedWorkload> selected, Term term, Instant now) {
+     * Schedules a batch and returns a commit for each placement that changes. Those placements are
+     * then in flight. Higher priorities go first; within a priority, existing placements go before
+     * new ones.
+     */
+    List<SchedulingEffect.Commit> schedule(
+            Map<ResourceKey, SelectedWorkload> selected, Term term, Instant now) {
         TreeMap<Integer, Map<ResourceKey, SelectedWorkload>> byPriority =
                 new TreeMap<>(Comparator.reverseOrder());
         selected.forEach((key, candidate) ->
                 byPriority
                         .computeIfAbsent(
-                                gangs.effectivePriority(key, candidate, selected), priority -> new HashMap<>())
+                                gangs.effectivePriority(key, candidate, selected),
+                                priority -> new HashMap<>())
                         .put(key, candidate));
         List<SchedulingEffect.Commit> effects = new ArrayList<>();
-        byPriority.values().forEach(samePriority -> effects.addAll(scheduleOrSkip(samePriority, term, now)));
+        byPriority
+                .values()
+                .forEach(samePriority -> effects.addAll(scheduleOrSkip(samePriority, term, now)));
         return effects;
     }
 
@@ -167,7 +181,8 @@ final class BatchScheduler {
         return effects;
     }
 
-    private static Collection<Map<ResourceKey, SelectedWorkload>> groupByGang(Map<ResourceKey, SelectedWorkload> batch) {
+    private static Collection<Map<ResourceKey, SelectedWorkload>> groupByGang(
+            Map<ResourceKey, SelectedWorkload> batch) {
         Map<Object, Map<ResourceKey, SelectedWorkload>> groups = new LinkedHashMap<>();
         new TreeMap<>(batch)
                 .forEach((key, candidate) ->
@@ -203,24 +218,28 @@ final class BatchScheduler {
                         key -> !shouldWaitForDependencies(key, require(selected, key), now))
                 .forEach((key, plan) -> {
                     workQueue.onDecision(key, plan);
-                    effects.addAll(commitBuilder.build(key, require(selected, key), plan, term, now));
+                    effects.addAll(
+                            commitBuilder.build(key, require(selected, key), plan, term, now));
                 });
     }
 
-    private static SelectedWorkload require(Map<ResourceKey, SelectedWorkload> selected, ResourceKey key) {
+    private static SelectedWorkload require(
+            Map<ResourceKey, SelectedWorkload> selected, ResourceKey key) {
         return Objects.requireNonNull(selected.get(key), key::toString);
     }
 
     /**
- * Orders a batch. Workloads with required affinity come last, so that their targets are already placed.
- */
+     * Orders a batch. Workloads with required affinity come last, so that their targets are already
+     * placed.
+     */
     private static List<ResourceKey> schedulingOrder(Map<ResourceKey, SelectedWorkload> selected) {
         Map<ResourceKey, Workload> batch = new HashMap<>();
         selected.forEach((key, candidate) -> batch.put(key, candidate.workload()));
         Predicate<ResourceKey> hasRequiredAffinity =
                 key ->
                         Optional.ofNullable(selected.get(key))
-                                .map(candidate -> candidate.policy().spec().workloadAffinity().required())
+                                .map(candidate ->
+                                        candidate.policy().spec().workloadAffinity().required())
                                 .filter(required -> !required.isEmpty())
                                 .isPresent();
         return SchedulingOrder.of(batch).stream()
@@ -229,9 +248,11 @@ final class BatchScheduler {
     }
 
     /**
- * Returns true if a new workload should wait briefly for the services that it calls and for its affinity targets, so that it starts near them.
- */
-    private boolean shouldWaitForDependencies(ResourceKey key, SelectedWorkload candidate, Instant now) {
+     * Returns true if a new workload should wait briefly for the services that it calls and for its
+     * affinity targets, so that it starts near them.
+     */
+    private boolean shouldWaitForDependencies(
+            ResourceKey key, SelectedWorkload candidate, Instant now) {
         if (!view.areDependenciesPlaced(candidate.workload(), candidate.policy())) {
             return dependencyGrace.shouldWait(key, now);
         }

@@ -1,13 +1,12 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.queue.RetryQueue;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.ReservationAnnotation;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.queue.RetryQueue;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,7 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Tracks templates that the scheduling loop deletes at a set time: unused capacity reservations, and finished Jobs with {@code ttlSecondsAfterFinished}. Not thread-safe.
+ * Tracks templates that the scheduling loop deletes at a set time: unused capacity reservations,
+ * and finished Jobs with {@code ttlSecondsAfterFinished}. Not thread-safe.
  */
 final class ExpiringObjects {
     private final Map<ResourceKey, Instant> expiryTimes = new TreeMap<>();
@@ -33,12 +33,13 @@ final class ExpiringObjects {
                                 .filter(_ ->
                                         object.content().at("metadata", "finalizers").isEmpty()))
                 .ifPresentOrElse(
-                        expiry -> expiryTimes.put(object.key(), expiry), () -> expiryTimes.remove(object.key()));
+                        expiry -> expiryTimes.put(object.key(), expiry),
+                        () -> expiryTimes.remove(object.key()));
     }
 
     /**
- * Returns deletions for the expired objects, and schedules a retry in case a deletion fails.
- */
+     * Returns deletions for the expired objects, and schedules a retry in case a deletion fails.
+     */
     List<SchedulingEffect> dueEffects(ClusterCache cache, Instant now) {
         List<SchedulingEffect> deletions = new ArrayList<>();
         expiryTimes.replaceAll((key, expiry) -> {
@@ -46,7 +47,8 @@ final class ExpiringObjects {
                 return expiry;
             }
             cache.get(key)
-                    .ifPresent(object -> deletions.add(new SchedulingEffect.Delete(key, object.revision())));
+                    .ifPresent(object ->
+                            deletions.add(new SchedulingEffect.Delete(key, object.revision())));
             return now.plus(RetryQueue.MAX_BACKOFF);
         });
         expiryTimes.keySet().removeIf(key -> cache.get(key).isEmpty());

@@ -1,16 +1,15 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.view.SchedulingView;
-import dev.portolan.scheduler.loop.batch.BatchOptimizer;
-import dev.portolan.scheduler.loop.cache.GangScheduling;
-import dev.portolan.scheduler.loop.commit.PlacementRenderer;
-
-import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.scheduler.loop.batch.BatchOptimizer;
+import dev.portolan.scheduler.loop.cache.GangScheduling;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.scheduler.loop.commit.PlacementRenderer;
+import dev.portolan.scheduler.loop.view.SchedulingView;
 
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -18,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Jointly schedules workloads that run nowhere yet. Their plans are reserved tentatively as in-flight placements, improved by the {@link BatchOptimizer}, and withdrawn if their gang cannot be placed completely. Not thread-safe.
+ * Jointly schedules workloads that run nowhere yet. Their plans are reserved tentatively as
+ * in-flight placements, improved by the {@link BatchOptimizer}, and withdrawn if their gang cannot
+ * be placed completely. Not thread-safe.
  */
 public final class InitialPlacementBatch implements BatchOptimizer.TentativeSchedule<ResourceKey> {
     private final PlacementDecider decider;
@@ -44,15 +45,14 @@ public final class InitialPlacementBatch implements BatchOptimizer.TentativeSche
     }
 
     /**
- * Decides whether to schedule a workload now. Called in scheduling order, after the earlier workloads have their reservations.
- */
+     * Decides whether to schedule a workload now. Called in scheduling order, after the earlier
+     * workloads have their reservations.
+     */
     public interface ReadinessCheck {
         boolean isReady(ResourceKey placement);
     }
 
-    /**
- * Returns a plan for each ready workload, in the given order.
- */
+    /** Returns a plan for each ready workload, in the given order. */
     public Map<ResourceKey, Plan> schedule(List<ResourceKey> order, ReadinessCheck readiness) {
         Map<ResourceKey, Plan> plans = new LinkedHashMap<>();
         for (ResourceKey key : order) {
@@ -75,9 +75,7 @@ public final class InitialPlacementBatch implements BatchOptimizer.TentativeSche
         return plans;
     }
 
-    /**
- * Schedules a workload again after a blocked gang has released its capacity.
- */
+    /** Schedules a workload again after a blocked gang has released its capacity. */
     private Plan reschedule(ResourceKey key) {
         unreserve(key);
         Plan plan = decide(key);
@@ -109,8 +107,7 @@ public final class InitialPlacementBatch implements BatchOptimizer.TentativeSche
     @Override
     public boolean isCrowded(Plan plan) {
         return plan.workload().request().pods() > 0
-                && plan.clusters().stream()
-                        .anyMatch(share -> view.isCrowded(share.cluster()));
+                && plan.clusters().stream().anyMatch(share -> view.isCrowded(share.cluster()));
     }
 
     private SelectedWorkload require(ResourceKey placement) {

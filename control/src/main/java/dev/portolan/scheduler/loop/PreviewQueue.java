@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A queue of scheduling dry runs (previews) that serves namespaces round-robin. Fairness matters because previews run on the scheduling loop's thread, and every ProtectedApplication requests one periodically without any user being charged for it. Not thread-safe.
+ * A queue of scheduling dry runs (previews) that serves namespaces round-robin. Fairness matters
+ * because previews run on the scheduling loop's thread, and every ProtectedApplication requests one
+ * periodically without any user being charged for it. Not thread-safe.
  */
 final class PreviewQueue {
     private final Map<Namespace, Deque<Request>> queues = new LinkedHashMap<>();
 
-    /**
- * A manifest to preview. The caller cancels {@code result} when it stops waiting.
- */
+    /** A manifest to preview. The caller cancels {@code result} when it stops waiting. */
     record Request(Document manifest, CompletableFuture<PlacementPreview.Result> result) {}
 
     void add(Request request) {

@@ -1,18 +1,17 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
-
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
-import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.placement.PlacementPluginClient;
+import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +24,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
- * Executes the scheduling loop's effects. Each store write and plugin call runs on its own virtual thread, so the loop does not wait for them. Thread-safe.
+ * Executes the scheduling loop's effects. Each store write and plugin call runs on its own virtual
+ * thread, so the loop does not wait for them. Thread-safe.
  */
 final class SchedulingEffectRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SchedulingEffectRunner.class);
@@ -54,17 +54,21 @@ final class SchedulingEffectRunner implements AutoCloseable {
     }
 
     /**
- * Starts the effects and returns. The store's own timeouts bound the writes.
- * @param results receives the results on other threads; may block
- */
+     * Starts the effects and returns. The store's own timeouts bound the writes.
+     *
+     * @param results receives the results on other threads; may block
+     */
     void run(List<SchedulingEffect> effects, Consumer<SchedulingInput> results) {
         for (SchedulingEffect effect : effects) {
             switch (effect) {
-                case SchedulingEffect.Commit commit -> executor.execute(() -> results.accept(commit(commit)));
+                case SchedulingEffect.Commit commit ->
+                        executor.execute(() -> results.accept(commit(commit)));
                 case SchedulingEffect.Delete deletion ->
                         executor.execute(() -> delete(deletion).ifPresent(results));
-                case SchedulingEffect.CallPlugin call -> executor.execute(() -> results.accept(callPlugin(call)));
-                case SchedulingEffect.WriteStatus status -> executor.execute(() -> writeStatus(status));
+                case SchedulingEffect.CallPlugin call ->
+                        executor.execute(() -> results.accept(callPlugin(call)));
+                case SchedulingEffect.WriteStatus status ->
+                        executor.execute(() -> writeStatus(status));
                 case SchedulingEffect.RecordEvent event -> recordEvent(event);
             }
         }
@@ -85,13 +89,17 @@ final class SchedulingEffectRunner implements AutoCloseable {
                 call.placement(),
                 call.template().revision(),
                 plugins.call(
-                        call.plugin(), call.template().content(), call.clusters(), clock.instant()));
+                        call.plugin(),
+                        call.template().content(),
+                        call.clusters(),
+                        clock.instant()));
     }
 
     private SchedulingInput commit(SchedulingEffect.Commit effect) {
         ResourceKey key = effect.commit().key();
         if (!leadership.leaderTerm().equals(Optional.of(effect.commit().term()))) {
-            return new SchedulingInput.WriteFailed(key, "term " + effect.commit().term().value() + " is over");
+            return new SchedulingInput.WriteFailed(
+                    key, "term " + effect.commit().term().value() + " is over");
         }
         try {
             PlanCommitter.Outcome outcome = committer.commit(effect.commit());
@@ -113,7 +121,8 @@ final class SchedulingEffectRunner implements AutoCloseable {
                                 key,
                                 overQuota.violations());
                 case PlanCommitter.Stale stale ->
-                        LOG.debug("event=plan_stale placement={} what=\"{}\"", key, stale.message());
+                        LOG.debug(
+                                "event=plan_stale placement={} what=\"{}\"", key, stale.message());
             }
             return new SchedulingInput.CommitCompleted(effect, outcome);
         } catch (StoreException e) {
@@ -128,17 +137,23 @@ final class SchedulingEffectRunner implements AutoCloseable {
 
     private Optional<SchedulingInput> delete(SchedulingEffect.Delete deletion) {
         if (leadership.leaderTerm().isEmpty()) {
-            return Optional.of(new SchedulingInput.WriteFailed(deletion.key(), "this node is no longer the leader"));
+            return Optional.of(
+                    new SchedulingInput.WriteFailed(
+                            deletion.key(), "this node is no longer the leader"));
         }
         try {
-            WriteOutcome outcome = store.write(Write.delete(deletion.key(), deletion.expectedRevision()));
+            WriteOutcome outcome =
+                    store.write(Write.delete(deletion.key(), deletion.expectedRevision()));
             return switch (outcome) {
                 case WriteOutcome.Written written -> Optional.empty();
                 case WriteOutcome.NotFound notFound -> Optional.empty();
                 case WriteOutcome.Conflict conflict ->
-                        Optional.of(new SchedulingInput.WriteFailed(deletion.key(), "the object was modified concurrently"));
+                        Optional.of(
+                                new SchedulingInput.WriteFailed(
+                                        deletion.key(), "the object was modified concurrently"));
                 case WriteOutcome.AlreadyExists exists ->
-                        throw new IllegalStateException("unexpected outcome of a delete: " + exists);
+                        throw new IllegalStateException(
+                                "unexpected outcome of a delete: " + exists);
             };
         } catch (StoreException e) {
             LOG.warn(
@@ -147,14 +162,17 @@ final class SchedulingEffectRunner implements AutoCloseable {
                     e.reason(),
                     e.getMessage());
             return Optional.of(
-                    new SchedulingInput.WriteFailed(deletion.key(), String.valueOf(e.getMessage())));
+                    new SchedulingInput.WriteFailed(
+                            deletion.key(), String.valueOf(e.getMessage())));
         }
     }
 
     private void writeStatus(SchedulingEffect.WriteStatus status) {
         try {
             WriteOutcome outcome =
-                    store.write(Write.update(status.key(), status.content(), status.expectedRevision()));
+                    store.write(
+                            Write.update(
+                                    status.key(), status.content(), status.expectedRevision()));
             LOG.debug(
                     "event=policy_status policy={} outcome={}",
                     status.key(),

@@ -1,23 +1,5 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.cache.ChangeTracker;
-import dev.portolan.scheduler.loop.status.QuotaStatusReporter;
-import dev.portolan.scheduler.loop.step.SchedulingStep;
-import dev.portolan.scheduler.loop.queue.WorkQueue;
-import dev.portolan.scheduler.loop.cache.PluginResponseCache;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.policy.PolicyMatcher;
-import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
-import dev.portolan.scheduler.loop.view.SchedulingView;
-import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.queue.EvictionDeadlines;
-import dev.portolan.scheduler.loop.queue.RetryQueue;
-import dev.portolan.scheduler.loop.queue.WatchEventClassifier;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
@@ -30,6 +12,23 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.PluginResponseCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.policy.PolicyMatcher;
+import dev.portolan.scheduler.loop.queue.EvictionDeadlines;
+import dev.portolan.scheduler.loop.queue.RetryQueue;
+import dev.portolan.scheduler.loop.queue.WatchEventClassifier;
+import dev.portolan.scheduler.loop.queue.WorkQueue;
+import dev.portolan.scheduler.loop.status.QuotaStatusReporter;
+import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
+import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.step.SchedulingStep;
+import dev.portolan.scheduler.loop.view.SchedulingView;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -42,24 +41,30 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The controller that maintains one Placement for every object that a policy selects. The loop is a deterministic state machine without I/O or a clock: each step takes inputs and the current time, and returns effects and a wake-up time. The same code therefore runs in production, in simulations and for what-if queries.
- * 
- * <p>A step applies its inputs to the {@link ClusterCache}, adds the affected and overdue placements to the {@link WorkQueue}, matches a batch of them to policies with the {@link WorkloadSelector}, and passes the batch to the {@link BatchScheduler}. On a follower node, a step updates the cache but produces no effects.
- * 
+ * The controller that maintains one Placement for every object that a policy selects. The loop is a
+ * deterministic state machine without I/O or a clock: each step takes inputs and the current time,
+ * and returns effects and a wake-up time. The same code therefore runs in production, in
+ * simulations and for what-if queries.
+ *
+ * <p>A step applies its inputs to the {@link ClusterCache}, adds the affected and overdue
+ * placements to the {@link WorkQueue}, matches a batch of them to policies with the {@link
+ * WorkloadSelector}, and passes the batch to the {@link BatchScheduler}. On a follower node, a step
+ * updates the cache but produces no effects.
+ *
  * <p>Not thread-safe.
  */
 public final class SchedulingLoop {
     /**
- * Limits the decisions in flight, and therefore the size of a batch. Further work stays queued until commits complete.
- */
+     * Limits the decisions in flight, and therefore the size of a batch. Further work stays queued
+     * until commits complete.
+     */
     static final int MAX_IN_FLIGHT = 512;
 
     private final ChangeTracker changes = new ChangeTracker();
     private final ClusterCache cache = new ClusterCache(changes);
     private final WorkloadCache workloads = new WorkloadCache(cache, changes);
     private final InFlightPlacements inFlight = new InFlightPlacements(changes);
-    private final SchedulingView view =
-            new SchedulingView(cache, workloads, inFlight, changes);
+    private final SchedulingView view = new SchedulingView(cache, workloads, inFlight, changes);
     private final WorkQueue workQueue = new WorkQueue(cache, workloads, inFlight, view);
     private final SkippedWorkloadReporter skipped = new SkippedWorkloadReporter(cache);
     private final WorkloadSelector selector = new WorkloadSelector(cache, workloads, skipped);
@@ -76,8 +81,8 @@ public final class SchedulingLoop {
     }
 
     /**
- * Applies the inputs in order, schedules at most one batch, and returns the effects to execute.
- */
+     * Applies the inputs in order, schedules at most one batch, and returns the effects to execute.
+     */
     public SchedulingStep step(List<SchedulingInput> inputs, Instant now) {
         inputs.forEach(input -> handle(input, now));
         if (term.isEmpty()) {
@@ -89,7 +94,8 @@ public final class SchedulingLoop {
             workQueue.onCapacityFreed();
         }
         PolicyMatcher matcher = cache.matcher();
-        EvictionDeadlines deadlines = new EvictionDeadlines(cache, key -> unreachableToleration(key, matcher));
+        EvictionDeadlines deadlines =
+                new EvictionDeadlines(cache, key -> unreachableToleration(key, matcher));
         workQueue.addAll(deadlines.expiredBetween(lastStepAt, now));
         workQueue.addAll(scheduler.pollExpired(now));
         lastStepAt = now;
@@ -114,20 +120,17 @@ public final class SchedulingLoop {
         return new SchedulingStep(effects, wakeAt);
     }
 
-    /**
- * Schedules a manifest as a dry run, without changing any state.
- */
+    /** Schedules a manifest as a dry run, without changing any state. */
     public PlacementPreview.Result preview(Document manifest, Instant now) {
         Optional<PlacementPolicy> policy = cache.matcher().match(manifest);
         return policy.isEmpty()
                 ? new PlacementPreview.NotSelected(UnselectedObjectReporter.message(manifest))
                 : new PlacementPreview.Planned(
-                        scheduler.preview(cache.workloadReader().read(manifest), policy.get(), now));
+                        scheduler.preview(
+                                cache.workloadReader().read(manifest), policy.get(), now));
     }
 
-    /**
- * Returns the store revision that the loop's cache reflects.
- */
+    /** Returns the store revision that the loop's cache reflects. */
     Revision revision() {
         return cache.revision();
     }
@@ -179,7 +182,8 @@ public final class SchedulingLoop {
         expiring.track(event.object());
         quotaReporter.onObjectChanged(key.type());
         WatchEventClassifier.Scope scope = workQueue.onEvent(event);
-        if (scope == WatchEventClassifier.Scope.EVERYTHING || scope == WatchEventClassifier.Scope.NAMESPACE) {
+        if (scope == WatchEventClassifier.Scope.EVERYTHING
+                || scope == WatchEventClassifier.Scope.NAMESPACE) {
             selector.onPolicyChanged();
         }
         if (event.type() == WatchEvent.Type.DELETED) {
@@ -232,9 +236,7 @@ public final class SchedulingLoop {
         retries.schedule(placement, releasesCapacity, now);
     }
 
-    /**
- * Returns the event to record if the input reports a successful commit.
- */
+    /** Returns the event to record if the input reports a successful commit. */
     private static Optional<SchedulingEffect> eventAfterCommit(SchedulingInput input) {
         return input instanceof SchedulingInput.CommitCompleted completed
                         && completed.outcome() instanceof PlanCommitter.Committed
@@ -243,8 +245,9 @@ public final class SchedulingLoop {
     }
 
     /**
- * Schedules the next batch and appends its effects. Returns true if another batch can start immediately.
- */
+     * Schedules the next batch and appends its effects. Returns true if another batch can start
+     * immediately.
+     */
     private boolean scheduleBatch(
             Term leaderTerm, PolicyMatcher matcher, Instant now, List<SchedulingEffect> effects) {
         int freeSlots = MAX_IN_FLIGHT - inFlight.size();
@@ -254,14 +257,16 @@ public final class SchedulingLoop {
         gangMembers.forEach(workQueue::remove);
         batch.add(selector.select(gangMembers, matcher, now));
         batch.dropped().forEach(scheduler::forget);
-        batch.stopped().forEach(key -> scheduler.stop(key, leaderTerm, now).ifPresent(effects::add));
+        batch.stopped()
+                .forEach(key -> scheduler.stop(key, leaderTerm, now).ifPresent(effects::add));
         if (cache.adoptable().isIncomplete()) {
             batch.selected().keySet().removeIf(key -> cache.placement(key).isEmpty());
         }
         Set<ResourceKey> awaitingPlugins = new HashSet<>(batch.selected().keySet());
         effects.addAll(callPlugins(batch.selected(), now));
         awaitingPlugins.removeAll(batch.selected().keySet());
-        List<SchedulingEffect.Commit> commits = scheduler.schedule(batch.selected(), leaderTerm, now);
+        List<SchedulingEffect.Commit> commits =
+                scheduler.schedule(batch.selected(), leaderTerm, now);
         effects.addAll(batch.effects());
         effects.addAll(commits);
         for (ResourceKey key : keys) {
@@ -282,19 +287,25 @@ public final class SchedulingLoop {
     }
 
     /**
- * Returns the plugin calls that a batch needs, and removes the workloads that await a response from it. The response queues them again.
- */
-    private List<SchedulingEffect> callPlugins(Map<ResourceKey, WorkloadCache.SelectedWorkload> selected, Instant now) {
+     * Returns the plugin calls that a batch needs, and removes the workloads that await a response
+     * from it. The response queues them again.
+     */
+    private List<SchedulingEffect> callPlugins(
+            Map<ResourceKey, WorkloadCache.SelectedWorkload> selected, Instant now) {
         PluginResponseCache pluginResponses = workloads.pluginResponses();
         List<SchedulingEffect> calls = new ArrayList<>();
-        selected.forEach((key, candidate) -> calls.addAll(pluginResponses.startCalls(key, candidate, cache, now)));
-        selected.entrySet().removeIf(entry -> pluginResponses.hasCallInFlight(entry.getKey(), entry.getValue()));
+        selected.forEach((key, candidate) ->
+                calls.addAll(pluginResponses.startCalls(key, candidate, cache, now)));
+        selected.entrySet()
+                .removeIf(
+                        entry -> pluginResponses.hasCallInFlight(entry.getKey(), entry.getValue()));
         return calls;
     }
 
     /**
- * Returns the time that a placement may stay on an unreachable member. Must be cheap: every step calls it for each such placement, outside the fair queue.
- */
+     * Returns the time that a placement may stay on an unreachable member. Must be cheap: every
+     * step calls it for each such placement, outside the fair queue.
+     */
     private Optional<Duration> unreachableToleration(ResourceKey key, PolicyMatcher matcher) {
         return cache.placement(key)
                 .flatMap(matcher::policyOf)

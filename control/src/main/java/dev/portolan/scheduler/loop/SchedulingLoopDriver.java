@@ -1,15 +1,12 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.step.SchedulingStep;
-
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.PlacementPluginClient;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlanCommitter;
-import dev.portolan.model.placement.PlacementPluginClient;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceStore;
@@ -19,6 +16,8 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.WatchListener;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.step.SchedulingStep;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +37,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs the {@link SchedulingLoop} on one virtual thread, feeds it by listing and watching the store, and serves dry runs from its cache. Every control node runs a driver, but only the leader's schedules. If the watch is lost, a new session starts with a fresh list and a fresh loop. Thread-safe.
+ * Runs the {@link SchedulingLoop} on one virtual thread, feeds it by listing and watching the
+ * store, and serves dry runs from its cache. Every control node runs a driver, but only the
+ * leader's schedules. If the watch is lost, a new session starts with a fresh list and a fresh
+ * loop. Thread-safe.
  */
 public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SchedulingLoopDriver.class);
@@ -57,9 +59,7 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
     private final Thread thread;
     private volatile boolean closed;
 
-    /**
- * A message from another thread to the loop's thread.
- */
+    /** A message from another thread to the loop's thread. */
     private sealed interface Message {
         record Events(int session, List<WatchEvent> events) implements Message {}
 
@@ -84,13 +84,12 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
         this.leadership = leadership;
         this.decider = decider;
         this.clock = clock;
-        this.runner = new SchedulingEffectRunner(store, committer, leadership, events, plugins, clock);
+        this.runner =
+                new SchedulingEffectRunner(store, committer, leadership, events, plugins, clock);
         this.thread = Thread.ofVirtual().name("placement-loop").unstarted(this::run);
     }
 
-    /**
- * Starts the loop's thread. May be called only once.
- */
+    /** Starts the loop's thread. May be called only once. */
     public void start() {
         // Dropping this wake-up is safe, because the loop checks the leadership before every step.
         leadership.onChange(() -> {
@@ -116,7 +115,9 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
             result.cancel(false);
             throw new StoreException(
                     StoreException.Reason.UNAVAILABLE,
-                    "the scheduling loop did not respond within " + PREVIEW_TIMEOUT.toSeconds() + " s",
+                    "the scheduling loop did not respond within "
+                            + PREVIEW_TIMEOUT.toSeconds()
+                            + " s",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -124,9 +125,7 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
         }
     }
 
-    /**
- * Stops the loop. Commits in flight either complete or are left to the next leader.
- */
+    /** Stops the loop. Commits in flight either complete or are left to the next leader. */
     @Override
     public void close() {
         closed = true;
@@ -165,9 +164,7 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
         }
     }
 
-    /**
- * Lists the store, then runs a new loop until the watch fails or the driver is closed.
- */
+    /** Lists the store, then runs a new loop until the watch fails or the driver is closed. */
     private void runSession(int session) throws InterruptedException {
         SchedulingLoop loop = new SchedulingLoop(decider);
         Revision revision = store.revision();
@@ -198,8 +195,9 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
     }
 
     /**
- * Drains the queued messages into one step of the loop, starts its effects, and serves a round of previews.
- */
+     * Drains the queued messages into one step of the loop, starts its effects, and serves a round
+     * of previews.
+     */
     private final class StepRunner {
         private final int session;
         private final SchedulingLoop loop;
@@ -230,14 +228,17 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
                 SchedulingStep step = loop.step(inputs, clock.instant());
                 inputs.clear();
                 wakeAt = step.wakeAt();
-                runner.run(step.effects(), input -> enqueueBlocking(new Message.EffectResult(session, input)));
+                runner.run(
+                        step.effects(),
+                        input -> enqueueBlocking(new Message.EffectResult(session, input)));
             }
             previews.nextRound().forEach(request -> completePreview(loop, request));
         }
 
         /**
- * Converts a message into an input or a preview request. Messages of earlier sessions are ignored.
- */
+         * Converts a message into an input or a preview request. Messages of earlier sessions are
+         * ignored.
+         */
         private void dispatch(Message message) {
             switch (message) {
                 case Message.Events events -> {
@@ -270,15 +271,19 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
     }
 
     private Duration pollTimeout(Optional<Instant> wakeAt) {
-        Duration wait = wakeAt.map(at -> Duration.between(clock.instant(), at)).orElse(MAX_IDLE_WAIT);
-        return wait.isNegative() ? Duration.ZERO : wait.compareTo(MAX_IDLE_WAIT) > 0 ? MAX_IDLE_WAIT : wait;
+        Duration wait =
+                wakeAt.map(at -> Duration.between(clock.instant(), at)).orElse(MAX_IDLE_WAIT);
+        return wait.isNegative()
+                ? Duration.ZERO
+                : wait.compareTo(MAX_IDLE_WAIT) > 0 ? MAX_IDLE_WAIT : wait;
     }
 
     private void enqueueOrFail(Message message) {
         try {
             if (!queue.offer(message, PREVIEW_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new StoreException(
-                        StoreException.Reason.UNAVAILABLE, "the scheduling loop is overloaded; try again later");
+                        StoreException.Reason.UNAVAILABLE,
+                        "the scheduling loop is overloaded; try again later");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -287,8 +292,8 @@ public final class SchedulingLoopDriver implements PlacementPreview, AutoCloseab
     }
 
     /**
- * Blocks while the queue is full. The store closes a watch whose listener blocks for too long.
- */
+     * Blocks while the queue is full. The store closes a watch whose listener blocks for too long.
+     */
     private void enqueueBlocking(Message message) {
         try {
             while (!closed && !queue.offer(message, BACKOFF.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -1,19 +1,18 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.policy.PolicyMatcher;
-import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
-import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
-import dev.portolan.scheduler.loop.status.PolicyStatusReporter;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
-import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.scheduler.loop.policy.PolicyMatcher;
+import dev.portolan.scheduler.loop.status.PolicyStatusReporter;
+import dev.portolan.scheduler.loop.status.SkippedWorkloadReporter;
+import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,7 +23,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Matches queued placement keys to their templates and policies, and determines which placements to schedule, stop or delete. Also drives the policy statuses and the warnings about unselected objects. Not thread-safe.
+ * Matches queued placement keys to their templates and policies, and determines which placements to
+ * schedule, stop or delete. Also drives the policy statuses and the warnings about unselected
+ * objects. Not thread-safe.
  */
 final class WorkloadSelector {
     private final ClusterCache cache;
@@ -33,15 +34,15 @@ final class WorkloadSelector {
     private final UnselectedObjectReporter unselectedReporter = new UnselectedObjectReporter();
     private final PolicyStatusReporter policyReporter = new PolicyStatusReporter();
 
-    
-
     /**
- * The result of a selection.
- * @param selected the workloads to schedule, by placement key
- * @param dropped the placements without a template or a policy
- * @param stopped the dropped placements that remain, without replicas, to record where their volumes are
- * @param effects the deletions of the other dropped placements
- */
+     * The result of a selection.
+     *
+     * @param selected the workloads to schedule, by placement key
+     * @param dropped the placements without a template or a policy
+     * @param stopped the dropped placements that remain, without replicas, to record where their
+     *     volumes are
+     * @param effects the deletions of the other dropped placements
+     */
     record Batch(
             Map<ResourceKey, SelectedWorkload> selected,
             List<ResourceKey> dropped,
@@ -93,20 +94,20 @@ final class WorkloadSelector {
             if (template.isEmpty() || policy.isEmpty()) {
                 drop(key, batch);
                 template.ifPresentOrElse(
-                        object -> unselectedReporter.add(key, object, now), () -> unselectedReporter.remove(key));
+                        object -> unselectedReporter.add(key, object, now),
+                        () -> unselectedReporter.remove(key));
             } else {
                 unselectedReporter.remove(key);
                 parseOrSkip(key, template.get(), now)
-                        .map(workload -> new SelectedWorkload(template.get(), workload, policy.get()))
+                        .map(workload ->
+                                new SelectedWorkload(template.get(), workload, policy.get()))
                         .ifPresent(selected -> batch.selected().put(key, selected));
             }
         }
         return batch;
     }
 
-    /**
- * Returns the warnings and policy status updates that are due.
- */
+    /** Returns the warnings and policy status updates that are due. */
     List<SchedulingEffect> dueEffects(Instant now) {
         List<SchedulingEffect> effects = new ArrayList<>(unselectedReporter.dueEffects(cache, now));
         effects.addAll(policyReporter.dueEffects(cache, now));

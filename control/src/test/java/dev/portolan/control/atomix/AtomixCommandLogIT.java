@@ -80,7 +80,8 @@ class AtomixCommandLogIT {
             assertThatThrownBy(() -> log.propose(command(1), Duration.ofSeconds(3)))
                     .isInstanceOf(RuntimeException.class);
         }
-        assertThat(fatalErrors).anySatisfy(message -> assertThat(message).contains("could not be applied"));
+        assertThat(fatalErrors)
+                .anySatisfy(message -> assertThat(message).contains("could not be applied"));
     }
 
     @Test
@@ -157,9 +158,7 @@ class AtomixCommandLogIT {
         }
     }
 
-    /**
- * A state machine that records the hash of each applied command.
- */
+    /** A state machine that records the hash of each applied command. */
     private static class HashRecordingState implements StateMachine {
         private final List<Integer> hashes = new ArrayList<>();
         private volatile boolean restored;

@@ -14,9 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Tests the scan against journal files written by Atomix itself.
- */
+/** Tests the scan against journal files written by Atomix itself. */
 class AtomixJournalScanTest {
     private static final int SEGMENT_BYTES = 64 * 1024;
     private static final int ENTRY_BYTES = 1_000;
@@ -25,7 +23,8 @@ class AtomixJournalScanTest {
 
     @Test
     void missingOrEmptyDirectoryHasEmptyJournal() throws IOException {
-        assertThat(AtomixJournalScan.of(directory.resolve("none"))).isEqualTo(new AtomixJournalScan(1, 0));
+        assertThat(AtomixJournalScan.of(directory.resolve("none")))
+                .isEqualTo(new AtomixJournalScan(1, 0));
         assertThat(AtomixJournalScan.of(directory).isEmpty()).isTrue();
         appendEntries(0);
         assertThat(AtomixJournalScan.of(directory).isEmpty()).isTrue();

@@ -18,7 +18,8 @@ class AtomixServiceTypeTest {
 
     @Test
     void serializesConfigurationLikeAtomix() {
-        assertThat(AtomixServiceType.configuration()).isEqualTo(ATOMIX_NAMESPACE.serialize(new ServiceConfig()));
+        assertThat(AtomixServiceType.configuration())
+                .isEqualTo(ATOMIX_NAMESPACE.serialize(new ServiceConfig()));
     }
 
     @Test

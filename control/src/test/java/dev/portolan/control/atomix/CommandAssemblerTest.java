@@ -33,7 +33,8 @@ class CommandAssemblerTest {
         List<byte[]> entries = CommandFragments.split(7, command);
 
         assertThat(entries)
-                .allSatisfy(entry -> assertThat(entry).hasSizeLessThan(AtomixOptions.MAX_ENTRY_BYTES))
+                .allSatisfy(
+                        entry -> assertThat(entry).hasSizeLessThan(AtomixOptions.MAX_ENTRY_BYTES))
                 .hasSize(Math.max(1, Math.ceilDiv(length, CommandFragments.MAX_FRAGMENT_BYTES)));
         assertThat(assemble(entries)).containsExactly("7:" + Arrays.hashCode(command));
     }
@@ -74,7 +75,9 @@ class CommandAssemblerTest {
         List<byte[]> entries = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             List<byte[]> fragments =
-                    CommandFragments.split(1 + i / 7, command(random.nextInt(4 * CommandFragments.MAX_FRAGMENT_BYTES), i));
+                    CommandFragments.split(
+                            1 + i / 7,
+                            command(random.nextInt(4 * CommandFragments.MAX_FRAGMENT_BYTES), i));
             entries.addAll(fragments.subList(0, random.nextInt(1, fragments.size() + 1)));
         }
         List<String> expected = assemble(entries);
@@ -84,7 +87,10 @@ class CommandAssemblerTest {
             CommandAssembler before = new CommandAssembler();
             List<String> actual = assemble(before, entries.subList(0, snapshotAt));
             CommandAssembler after = new CommandAssembler();
-            assemble(after, CommandFragments.split(9, command(2 * CommandFragments.MAX_FRAGMENT_BYTES, 9)).subList(0, 1));
+            assemble(
+                    after,
+                    CommandFragments.split(9, command(2 * CommandFragments.MAX_FRAGMENT_BYTES, 9))
+                            .subList(0, 1));
             after.restore(before.save());
             actual.addAll(assemble(after, entries.subList(snapshotAt, entries.size())));
             assertThat(actual).as("snapshot at entry " + snapshotAt).isEqualTo(expected);

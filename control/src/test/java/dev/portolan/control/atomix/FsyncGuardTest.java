@@ -13,7 +13,8 @@ class FsyncGuardTest {
     private final List<Long> durableIndexes = new ArrayList<>();
     private final List<String> fatalErrors = new ArrayList<>();
     private final FsyncGuard guard =
-            new FsyncGuard(journal, durableIndexes::add, (message, cause) -> fatalErrors.add(message));
+            new FsyncGuard(
+                    journal, durableIndexes::add, (message, cause) -> fatalErrors.add(message));
 
     @Test
     void leaderSyncsOnceForAllFollowersBeforeCommit() {

@@ -49,9 +49,7 @@ class ReadAheadGuardTest {
         }
     }
 
-    /**
- * Returns a reader that buffered entries 6 to 10 before they were truncated and replaced.
- */
+    /** Returns a reader that buffered entries 6 to 10 before they were truncated and replaced. */
     private static JournalReader<String> readerBeforeTruncation(SegmentedJournal<String> journal) {
         var writer = journal.writer();
         for (int i = 1; i <= 10; i++) {

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.control.log.LogIndex;
 import dev.portolan.control.snapshot.SnapshotDirectory;
-import dev.portolan.control.state.StoreCommand;
+import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RandomCommands;
-import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.RequestId;
 import dev.portolan.control.state.RestoredState;
 import dev.portolan.control.state.SnapshotCodec;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -203,7 +203,9 @@ class BackupFileTest {
             Document content = Document.parse("{\"data\": {\"v\": \"" + value + "\"}}");
             ResourceKey key =
                     new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of("shop"), "c" + i);
-            state = state.apply(new StoreCommand.Transact(List.of(Write.create(key, content)))).next();
+            state =
+                    state.apply(new StoreCommand.Transact(List.of(Write.create(key, content))))
+                            .next();
         }
         return state;
     }

@@ -3,11 +3,11 @@ package dev.portolan.control.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.log.LogIndex;
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.CommandCodec;
-import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.CommandRequest;
+import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RequestId;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -23,7 +23,8 @@ import java.util.List;
 class OfflineLogReplayTest {
     private static final Document CONTENT = Document.parse("{}");
 
-    private final OfflineLogReplay replay = new OfflineLogReplay(FederationState.empty(), new LogIndex(10));
+    private final OfflineLogReplay replay =
+            new OfflineLogReplay(FederationState.empty(), new LogIndex(10));
 
     @Test
     void conditionalWriteProvesOnlyItsPreconditionCommitted() {
@@ -35,7 +36,9 @@ class OfflineLogReplayTest {
         apply(15, Write.delete(key("b"), new Revision(2)));
         assertThat(replay.committedIndex()).isEqualTo(new LogIndex(12));
         apply(16, Write.delete(key("a"), new Revision(1)));
-        assertThat(replay.committedIndex()).as("the committed index never decreases").isEqualTo(new LogIndex(12));
+        assertThat(replay.committedIndex())
+                .as("the committed index never decreases")
+                .isEqualTo(new LogIndex(12));
         assertThat(replay.index()).isEqualTo(new LogIndex(16));
         assertThat(replay.state().size()).isEqualTo(1);
     }
@@ -61,7 +64,9 @@ class OfflineLogReplayTest {
 
     private void apply(long index, Write write) {
         CommandRequest request =
-                new CommandRequest(new RequestId("node-1/a", index), new StoreCommand.Transact(List.of(write)));
+                new CommandRequest(
+                        new RequestId("node-1/a", index),
+                        new StoreCommand.Transact(List.of(write)));
         replay.apply(new LogIndex(index), new Term(1), CommandCodec.encode(request));
     }
 

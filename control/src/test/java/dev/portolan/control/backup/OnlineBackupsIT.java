@@ -28,9 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Tests backups of running nodes under concurrent writes.
- */
+/** Tests backups of running nodes under concurrent writes. */
 @Timeout(120)
 class OnlineBackupsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -55,7 +53,9 @@ class OnlineBackupsIT {
                 FederationState backedUp = backup(node, "backup-" + i);
 
                 int first = numberOf(backedUp, "first");
-                assertThat(first).as("value acknowledged before the backup started").isGreaterThanOrEqualTo(lastAcknowledged);
+                assertThat(first)
+                        .as("value acknowledged before the backup started")
+                        .isGreaterThanOrEqualTo(lastAcknowledged);
                 assertThat(numberOf(backedUp, "second")).isBetween(first - 1, first);
                 assertThat(numberOf(backedUp, "left")).isEqualTo(numberOf(backedUp, "right"));
             }
@@ -90,8 +90,9 @@ class OnlineBackupsIT {
     }
 
     /**
- * Updates "first" and then "second" to test ordering, and "left" and "right" in one transaction to test atomicity.
- */
+     * Updates "first" and then "second" to test ordering, and "left" and "right" in one transaction
+     * to test atomicity.
+     */
     private void writeUntilStopped(ControlNode node) {
         for (int i = 1; !stopWriting.get(); i++) {
             update(node, i, "first");
@@ -133,7 +134,8 @@ class OnlineBackupsIT {
                         },
                         options ->
                                 options.withCredentials(
-                                        AUTHORITY.sourceFor(options.cluster(), options.nodeId().value())));
+                                        AUTHORITY.sourceFor(
+                                                options.cluster(), options.nodeId().value())));
         cluster.awaitReady(TIMEOUT);
         return cluster;
     }

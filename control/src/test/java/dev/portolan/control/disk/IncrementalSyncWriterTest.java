@@ -11,9 +11,7 @@ class IncrementalSyncWriterTest {
     private static final int CHUNK_BYTES = 512 * 1024;
     private static final int CHUNKS = 9;
 
-    /**
- * A file that only counts unsynced bytes.
- */
+    /** A file that only counts unsynced bytes. */
     private static final class CountingFile implements DiskFile {
         private long size;
         private long unsyncedBytes;

@@ -13,12 +13,12 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * An in-memory {@link Disk} that injects power losses and I/O errors. Synced data survives a power loss. Each unsynced sector reverts to a random state that it had since the last sync, and a random prefix of the unsynced directory changes survives.
+ * An in-memory {@link Disk} that injects power losses and I/O errors. Synced data survives a power
+ * loss. Each unsynced sector reverts to a random state that it had since the last sync, and a
+ * random prefix of the unsynced directory changes survives.
  */
 public final class MemoryDisk implements Disk {
-    /**
- * Smaller than a real sector, so that even small files tear at many offsets.
- */
+    /** Smaller than a real sector, so that even small files tear at many offsets. */
     public static final int SECTOR_BYTES = 32;
 
     private final TreeMap<String, Inode> files = new TreeMap<>();
@@ -29,9 +29,7 @@ public final class MemoryDisk implements Disk {
     private int operationCount;
     private Runnable beforeWrite = () -> {};
 
-    /**
- * Thrown by the operation during which the power fails.
- */
+    /** Thrown by the operation during which the power fails. */
     public static final class PowerLossException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -61,25 +59,22 @@ public final class MemoryDisk implements Disk {
         }
     }
 
-    /**
- * Lets {@code count} more mutating operations succeed, then simulates a power loss.
- */
+    /** Lets {@code count} more mutating operations succeed, then simulates a power loss. */
     public void losePowerAfter(int count) {
         operationsLeft = count;
         failureMessage = null;
     }
 
     /**
- * Lets {@code count} more mutating operations succeed, then fails each one with {@code message}.
- */
+     * Lets {@code count} more mutating operations succeed, then fails each one with {@code
+     * message}.
+     */
     public void failAfter(int count, String message) {
         operationsLeft = count;
         failureMessage = message;
     }
 
-    /**
- * Returns the number of mutating operations so far.
- */
+    /** Returns the number of mutating operations so far. */
     public int operationCount() {
         return operationCount;
     }
@@ -88,9 +83,7 @@ public final class MemoryDisk implements Disk {
         beforeWrite = action;
     }
 
-    /**
- * Returns the disk after a power loss that discards all unsynced data.
- */
+    /** Returns the disk after a power loss that discards all unsynced data. */
     public MemoryDisk withOnlySyncedData() {
         MemoryDisk result = new MemoryDisk();
         synced.forEach((name, inode) -> result.files.put(name, new Inode(inode.synced.clone())));
@@ -98,21 +91,20 @@ public final class MemoryDisk implements Disk {
         return result;
     }
 
-    /**
- * Returns the disk after a power loss that discards a random part of the unsynced data.
- */
+    /** Returns the disk after a power loss that discards a random part of the unsynced data. */
     public MemoryDisk afterPowerLoss(Random random) {
         int pick = random.nextInt(unsynced.size() + 1);
         TreeMap<String, Inode> names = pick == 0 ? synced : unsynced.get(pick - 1);
         MemoryDisk result = new MemoryDisk();
-        names.forEach((name, inode) -> result.files.put(name, new Inode(survivingContent(inode, random))));
+        names.forEach((name, inode) ->
+                result.files.put(name, new Inode(survivingContent(inode, random))));
         result.synced = new TreeMap<>(result.files);
         return result;
     }
 
     /**
- * Returns a copy that keeps unsynced writes, as the page cache does when only the process dies.
- */
+     * Returns a copy that keeps unsynced writes, as the page cache does when only the process dies.
+     */
     public MemoryDisk afterProcessCrash() {
         MemoryDisk result = new MemoryDisk();
         files.forEach((name, inode) -> {
@@ -141,7 +133,8 @@ public final class MemoryDisk implements Disk {
                     if (random.nextInt(8) == 0 || (!keepsMostWrites && random.nextBoolean())) {
                         break;
                     }
-                    System.arraycopy(write.bytes, from - write.position, surviving, from, to - from);
+                    System.arraycopy(
+                            write.bytes, from - write.position, surviving, from, to - from);
                 }
             }
         }
@@ -205,17 +198,13 @@ public final class MemoryDisk implements Disk {
         return "memory/" + name;
     }
 
-    /**
- * Corrupts one bit of a file.
- */
+    /** Corrupts one bit of a file. */
     public void flipBit(String name, int bit) {
         byte[] content = content(name);
         content[bit / 8] ^= (byte) (1 << bit % 8);
     }
 
-    /**
- * Returns a file's backing array, which the test may modify.
- */
+    /** Returns a file's backing array, which the test may modify. */
     public byte[] content(String name) {
         Inode inode = files.get(name);
         return inode == null ? new byte[0] : inode.content;

@@ -40,7 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tests Secret encryption and key rotation. Three nodes with their own key files share one store; node "a" leads.
+ * Tests Secret encryption and key rotation. Three nodes with their own key files share one store;
+ * node "a" leads.
  */
 class SecretEncryptionTest {
     private static final List<String> NODES = List.of("a", "b", "c");
@@ -66,7 +67,10 @@ class SecretEncryptionTest {
 
         assertThat(envelope().content().toJson()).doesNotContain("hunter2", "password");
         assertThat(envelope().content().labels()).containsEntry("app", "db");
-        assertThat(store("a").list(ResourceType.SECRETS, Namespace.NONE, ReadConsistency.LOCAL).items())
+        assertThat(
+                        store("a")
+                                .list(ResourceType.SECRETS, Namespace.NONE, ReadConsistency.LOCAL)
+                                .items())
                 .extracting(StoredObject::content)
                 .containsExactly(secret("hunter2"));
     }
@@ -138,7 +142,8 @@ class SecretEncryptionTest {
         assertThatThrownBy(() ->
                         store("b").write(Write.update(DB, secret("two"), envelope().revision())))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContainingAll(firstKeyset.primary(), directory.resolve("b") + " does not exist");
+                .hasMessageContainingAll(
+                        firstKeyset.primary(), directory.resolve("b") + " does not exist");
     }
 
     @Test
@@ -157,7 +162,9 @@ class SecretEncryptionTest {
         install(firstKeyset, "a");
         rawStore.write(
                 Write.create(
-                        DB, cipher("a").encrypt(DB, secret("one"), Optional.of(firstKeyset.primary()))));
+                        DB,
+                        cipher("a")
+                                .encrypt(DB, secret("one"), Optional.of(firstKeyset.primary()))));
         install(rotatedKeyset.without(firstKeyset.primary()), "b");
         var closed = new CompletableFuture<StoreException>();
 
@@ -207,7 +214,9 @@ class SecretEncryptionTest {
                             cipher(node),
                             new NodeName(node),
                             () -> NODES,
-                            node.equals("a") ? Leadership.always(new Term(1)) : new LeadershipNotifier(),
+                            node.equals("a")
+                                    ? Leadership.always(new Term(1))
+                                    : new LeadershipNotifier(),
                             InstantSource.system())
                     .step();
         }
@@ -223,7 +232,8 @@ class SecretEncryptionTest {
     }
 
     private StoredObject create(String value) {
-        return ((WriteOutcome.Written) store("a").write(Write.create(DB, secret(value)))).singleObject();
+        return ((WriteOutcome.Written) store("a").write(Write.create(DB, secret(value))))
+                .singleObject();
     }
 
     private StoredObject envelope() {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.disk.MemoryDisk;
 import dev.portolan.control.raft.LogEntry;
-import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
@@ -23,7 +23,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A model-based test: applies random operations to a journal and to a map, with power losses at random points.
+ * A model-based test: applies random operations to a journal and to a map, with power losses at
+ * random points.
  */
 class JournalPropertiesTest {
     private static final int STEPS = 100;
@@ -32,8 +33,7 @@ class JournalPropertiesTest {
 
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
-    void powerLossKeepsSyncedEntriesAndInventsNone(long seed)
-            throws IOException {
+    void powerLossKeepsSyncedEntriesAndInventsNone(long seed) throws IOException {
         new Scenario(new Random(seed)).run();
     }
 
@@ -44,34 +44,27 @@ class JournalPropertiesTest {
         private MemoryDisk disk = new MemoryDisk();
         private Journal journal;
 
-        /**
- * The model: the expected entries by index.
- */
+        /** The model: the expected entries by index. */
         private final TreeMap<Long, LogEntry> entries = new TreeMap<>();
 
-        /**
- * Entries discarded by the last power loss, which a leader would resend.
- */
+        /** Entries discarded by the last power loss, which a leader would resend. */
         private List<LogEntry> lost = List.of();
 
         /**
- * Maps each entry's ID, stored in its payload, to the ID of the entry it was appended after.
- */
+         * Maps each entry's ID, stored in its payload, to the ID of the entry it was appended
+         * after.
+         */
         private final Map<Long, Long> predecessors = new HashMap<>();
 
         private LogPosition last = LogPosition.START;
         private long term = 1;
 
-        /**
- * Entries up to this index must survive a power loss.
- */
+        /** Entries up to this index must survive a power loss. */
         private long durableIndex;
 
         private LogPosition snapshot = LogPosition.START;
 
-        /**
- * The snapshot being written, which may or may not survive a power loss.
- */
+        /** The snapshot being written, which may or may not survive a power loss. */
         private LogPosition pendingSnapshot = LogPosition.START;
 
         Scenario(Random random) throws IOException {
@@ -147,18 +140,20 @@ class JournalPropertiesTest {
                 term += random.nextInt(5) / 4;
                 end = new LogPosition(end.index() + 1, term);
                 ByteBuffer payload =
-                        ByteBuffer.allocate(payloadLength()).putLong(predecessors.size() + newEntries.size() + 1);
+                        ByteBuffer.allocate(payloadLength())
+                                .putLong(predecessors.size() + newEntries.size() + 1);
                 newEntries.add(new LogEntry(end, LogEntry.Kind.COMMAND, payload.array()));
             }
             return newEntries;
         }
 
         /**
- * Picks a length. Sector-aligned records are the hardest to distinguish from stale data.
- */
+         * Picks a length. Sector-aligned records are the hardest to distinguish from stale data.
+         */
         private int payloadLength() {
             return isSectorAligned
-                    ? MemoryDisk.SECTOR_BYTES * (2 + random.nextInt(3)) - JournalRecordCodec.HEADER_BYTES
+                    ? MemoryDisk.SECTOR_BYTES * (2 + random.nextInt(3))
+                            - JournalRecordCodec.HEADER_BYTES
                     : Long.BYTES + random.nextInt(200);
         }
 
@@ -185,19 +180,19 @@ class JournalPropertiesTest {
             long index = randomBetween(snapshot.index(), last.index());
             if (index > snapshot.index()) {
                 pendingSnapshot = new LogPosition(index, journal.term(index));
-                RaftSnapshot newSnapshot = new RaftSnapshot(pendingSnapshot, MEMBERS, new byte[random.nextInt(50)]);
+                RaftSnapshot newSnapshot =
+                        new RaftSnapshot(pendingSnapshot, MEMBERS, new byte[random.nextInt(50)]);
                 journal.saveSnapshot(newSnapshot);
                 snapshot = pendingSnapshot;
                 journal.compact(newSnapshot);
             }
         }
 
-        /**
- * Installs a snapshot that is past the end of the log or conflicts with it.
- */
+        /** Installs a snapshot that is past the end of the log or conflicts with it. */
         private void installSnapshot() {
             term++;
-            pendingSnapshot = new LogPosition(randomBetween(snapshot.index(), last.index() + 5) + 1, term);
+            pendingSnapshot =
+                    new LogPosition(randomBetween(snapshot.index(), last.index() + 5) + 1, term);
             lost = List.of();
             journal.installSnapshot(new RaftSnapshot(pendingSnapshot, MEMBERS, new byte[0]));
             resetModel(pendingSnapshot);
@@ -211,10 +206,12 @@ class JournalPropertiesTest {
         }
 
         /**
- * Checks that the state after a power loss is a legal outcome, and updates the model to match.
- */
+         * Checks that the state after a power loss is a legal outcome, and updates the model to
+         * match.
+         */
         private void verifyRecovery() {
-            LogPosition recovered = journal.snapshot().map(RaftSnapshot::lastIncluded).orElse(LogPosition.START);
+            LogPosition recovered =
+                    journal.snapshot().map(RaftSnapshot::lastIncluded).orElse(LogPosition.START);
             assertThat(recovered).isIn(snapshot, pendingSnapshot);
             boolean isNew = !recovered.equals(snapshot);
             snapshot = recovered;
@@ -242,7 +239,8 @@ class JournalPropertiesTest {
             boolean canResend =
                     !missing.isEmpty()
                             && !entries.isEmpty()
-                            && predecessors.get(entryId(missing.getFirst()))
+                            && predecessors
+                                    .get(entryId(missing.getFirst()))
                                     .equals(entryId(entries.lastEntry().getValue()));
             lost = canResend ? missing : List.of();
         }
@@ -262,7 +260,10 @@ class JournalPropertiesTest {
                 int maxBytes = random.nextInt(1_000);
                 List<LogEntry> read = journal.read(next, maxBytes);
                 assertThat(read).isNotEmpty();
-                assertThat(read.size() == 1 || read.stream().mapToInt(LogEntry::sizeBytes).sum() <= maxBytes)
+                assertThat(
+                                read.size() == 1
+                                        || read.stream().mapToInt(LogEntry::sizeBytes).sum()
+                                                <= maxBytes)
                         .isTrue();
                 for (LogEntry entry : read) {
                     LogEntry expected = entries.get(next);

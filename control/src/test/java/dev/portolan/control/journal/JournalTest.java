@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.control.disk.MemoryDisk;
 import dev.portolan.control.raft.LogEntry;
-import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
@@ -24,9 +24,7 @@ import java.util.stream.IntStream;
 class JournalTest {
     private static final long DISK_ID = 7;
 
-    /**
- * About ten entries fit in a segment, and a few in the cache.
- */
+    /** About ten entries fit in a segment, and a few in the cache. */
     private static final JournalSizes SIZES = new JournalSizes(400, 600, 200);
 
     private final List<String> fatalMessages = new ArrayList<>();
@@ -53,7 +51,8 @@ class JournalTest {
         Arrays.fill(large, (byte) 5);
         try (Journal journal = open()) {
             journal.append(entries(1, 3, 1));
-            journal.append(List.of(new LogEntry(new LogPosition(4, 1), LogEntry.Kind.COMMAND, large)));
+            journal.append(
+                    List.of(new LogEntry(new LogPosition(4, 1), LogEntry.Kind.COMMAND, large)));
             journal.append(entries(5, 3, 1));
             journal.sync();
         }
@@ -85,12 +84,16 @@ class JournalTest {
             assertThat(journal.base().index()).isBetween(45L, 60L);
             takeSnapshot(journal, 100);
             long retainedEntries = 100 - journal.base().index();
-            assertThat(retainedEntries * (JournalRecordCodec.HEADER_BYTES + 10)).isBetween(600L, 1_000L);
-            assertThat(disk.listFiles()).filteredOn(name -> name.endsWith(".log")).hasSizeLessThan(5);
+            assertThat(retainedEntries * (JournalRecordCodec.HEADER_BYTES + 10))
+                    .isBetween(600L, 1_000L);
+            assertThat(disk.listFiles())
+                    .filteredOn(name -> name.endsWith(".log"))
+                    .hasSizeLessThan(5);
             assertThat(disk.listFiles()).contains("90.snapshot", "100.snapshot");
         }
         try (Journal journal = open()) {
-            assertThat(journal.snapshot().orElseThrow().lastIncluded()).isEqualTo(new LogPosition(100, 1));
+            assertThat(journal.snapshot().orElseThrow().lastIncluded())
+                    .isEqualTo(new LogPosition(100, 1));
             assertThat(journal.snapshot().orElseThrow().membership()).isEqualTo(membership());
             assertThat(journal.snapshot().orElseThrow().data()).containsExactly(100);
         }
@@ -132,9 +135,7 @@ class JournalTest {
         }
     }
 
-    /**
- * Simulates a crash after the new entry reached the disk but before the zeros after it did.
- */
+    /** Simulates a crash after the new entry reached the disk but before the zeros after it did. */
     @Test
     void truncatedEntriesDoNotReappear() throws IOException {
         try (Journal journal = open()) {
@@ -142,7 +143,9 @@ class JournalTest {
             byte[] before = disk.content("1.log").clone();
             journal.truncateAfter(1);
             journal.append(
-                    List.of(new LogEntry(new LogPosition(2, 1), LogEntry.Kind.COMMAND, new byte[10])));
+                    List.of(
+                            new LogEntry(
+                                    new LogPosition(2, 1), LogEntry.Kind.COMMAND, new byte[10])));
             journal.sync();
             int third = JournalSegmentHeader.BYTES + 2 * (JournalRecordCodec.HEADER_BYTES + 10);
             System.arraycopy(before, third, disk.content("1.log"), third, before.length - third);
@@ -166,7 +169,8 @@ class JournalTest {
                 disk.flipBit(file, bit);
                 try (Journal journal = open()) {
                     assertThat(journal.last().index()).as("%s, bit %d", file, bit).isEqualTo(30);
-                    assertThat(describeEntries(journal)).isEqualTo(describeEntries(entries(1, 30, 1)));
+                    assertThat(describeEntries(journal))
+                            .isEqualTo(describeEntries(entries(1, 30, 1)));
                 } catch (IllegalStateException e) {
                     assertThat(e).hasMessageMatching(".*" + file + ".*");
                 }
@@ -248,7 +252,8 @@ class JournalTest {
                 .isInstanceOf(UncheckedIOException.class);
         assertThat(fatalMessages)
                 .containsExactly(
-                        "the journal cannot be written: No space left on device. 3 MiB is left for memory/: free some space, then restart this node");
+                        "the journal cannot be written: No space left on device. 3 MiB is left for"
+                                + " memory/: free some space, then restart this node");
     }
 
     @Test
@@ -316,7 +321,8 @@ class JournalTest {
                 .mapToObj(i -> {
                     byte[] payload = new byte[10];
                     Arrays.fill(payload, (byte) (from + i));
-                    return new LogEntry(new LogPosition(from + i, term), LogEntry.Kind.COMMAND, payload);
+                    return new LogEntry(
+                            new LogPosition(from + i, term), LogEntry.Kind.COMMAND, payload);
                 })
                 .toList();
     }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.portolan.control.disk.LocalDisk;
 import dev.portolan.control.raft.LogEntry;
-import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.model.control.NodeName;
 
@@ -56,7 +56,8 @@ class NodeDirectoryTest {
     void interruptWhileSavingSnapshotIsNotFatal() throws IOException {
         try (NodeDirectory directory = open()) {
             write(directory);
-            RaftSnapshot snapshot = new RaftSnapshot(new LogPosition(2, 3), RaftMembership.NONE, new byte[0]);
+            RaftSnapshot snapshot =
+                    new RaftSnapshot(new LogPosition(2, 3), RaftMembership.NONE, new byte[0]);
             Thread.currentThread().interrupt();
             assertThatThrownBy(() -> directory.journal().saveSnapshot(snapshot))
                     .isInstanceOf(UncheckedIOException.class)
@@ -98,12 +99,11 @@ class NodeDirectoryTest {
                         NodeDirectory.open(
                                 dataDir(), cluster, new NodeName(node), new Random(), this::stop))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage(dataDir() + " " + expectedMessage + ": give this node another --data-dir");
+                .hasMessage(
+                        dataDir() + " " + expectedMessage + ": give this node another --data-dir");
     }
 
-    /**
- * Columns: the file, the damage done to it, and the expected error.
- */
+    /** Columns: the file, the damage done to it, and the expected error. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -156,7 +156,8 @@ class NodeDirectoryTest {
     void rejectsNewerFormat() throws IOException {
         open().close();
         ChecksummedFile<DiskIdentity> newer =
-                new ChecksummedFile<>(LocalDisk.at(dataDir()), "identity", "PTLNNODE", 2, DiskIdentity.CODEC);
+                new ChecksummedFile<>(
+                        LocalDisk.at(dataDir()), "identity", "PTLNNODE", 2, DiskIdentity.CODEC);
         newer.write(new DiskIdentity("europe", SELF, 1));
         assertOpenFails(
                 "identity has format 2, this version reads up to 1: start the version that wrote"
@@ -188,14 +189,17 @@ class NodeDirectoryTest {
 
     @ParameterizedTest
     @CsvSource({"'', r-xr-xr-x", "'', -wx-wx-wx", "identity, ---------", "journal, r-xr-xr-x"})
-    void rejectsDirectoryWithoutReadAndWritePermission(String name, String permissions) throws IOException {
-        assumeFalse("root".equals(System.getProperty("user.name")), "root bypasses file permissions");
+    void rejectsDirectoryWithoutReadAndWritePermission(String name, String permissions)
+            throws IOException {
+        assumeFalse(
+                "root".equals(System.getProperty("user.name")), "root bypasses file permissions");
         open().close();
         Path locked = dataDir().resolve(name);
         var before = Files.getPosixFilePermissions(locked);
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString(permissions));
         try {
-            assertOpenFails("is not readable and writable by this user: run portoland as the owner");
+            assertOpenFails(
+                    "is not readable and writable by this user: run portoland as the owner");
         } finally {
             Files.setPosixFilePermissions(locked, before);
         }
@@ -207,7 +211,8 @@ class NodeDirectoryTest {
                 .journal()
                 .append(
                         List.of(
-                                new LogEntry(new LogPosition(1, 3), LogEntry.Kind.NO_OP, new byte[0]),
+                                new LogEntry(
+                                        new LogPosition(1, 3), LogEntry.Kind.NO_OP, new byte[0]),
                                 new LogEntry(
                                         new LogPosition(2, 3),
                                         LogEntry.Kind.COMMAND,

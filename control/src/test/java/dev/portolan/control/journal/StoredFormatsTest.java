@@ -8,9 +8,9 @@ import dev.portolan.control.disk.DiskFile;
 import dev.portolan.control.disk.FatalHandler;
 import dev.portolan.control.disk.MemoryDisk;
 import dev.portolan.control.raft.LogEntry;
+import dev.portolan.control.raft.LogPosition;
 import dev.portolan.control.raft.RaftMember;
 import dev.portolan.control.raft.RaftMembership;
-import dev.portolan.control.raft.LogPosition;
 import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
@@ -27,7 +27,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Checks the on-disk format against a golden file. Never edit that file: later releases must read what earlier ones wrote.
+ * Checks the on-disk format against a golden file. Never edit that file: later releases must read
+ * what earlier ones wrote.
  */
 class StoredFormatsTest {
     private static final int ROW_BYTES = 32;
@@ -43,9 +44,11 @@ class StoredFormatsTest {
     void readsFormat1() throws IOException {
         loadDump(golden(), disk);
 
-        DiskIdentity identity = DiskIdentity.readOrCreate(disk, false, "europe", NODE, new Random(2));
+        DiskIdentity identity =
+                DiskIdentity.readOrCreate(disk, false, "europe", NODE, new Random(2));
         assertThat(identity.disk()).isEqualTo(new Random(1).nextLong());
-        HardStateFile hardState = HardStateFile.open(disk, false, new DiskFailureHandler(disk, FATAL));
+        HardStateFile hardState =
+                HardStateFile.open(disk, false, new DiskFailureHandler(disk, FATAL));
         assertThat(hardState.currentTerm()).isEqualTo(3);
         assertThat(hardState.votedFor()).contains(new NodeName("fra-2"));
         try (Journal journal = openJournal(identity.disk())) {
@@ -70,7 +73,8 @@ class StoredFormatsTest {
 
     @Test
     void writesFormat1() throws IOException {
-        DiskIdentity identity = DiskIdentity.readOrCreate(disk, true, "europe", NODE, new Random(1));
+        DiskIdentity identity =
+                DiskIdentity.readOrCreate(disk, true, "europe", NODE, new Random(1));
         HardStateFile.open(disk, true, new DiskFailureHandler(disk, FATAL))
                 .save(3, Optional.of(new NodeName("fra-2")));
         try (Journal journal = openJournal(identity.disk())) {
@@ -91,7 +95,8 @@ class StoredFormatsTest {
             }
             journal.sync();
             journal.saveCommitIndex(6);
-            journal.saveSnapshot(new RaftSnapshot(new LogPosition(2, 2), membership(), new byte[] {'F', 2}));
+            journal.saveSnapshot(
+                    new RaftSnapshot(new LogPosition(2, 2), membership(), new byte[] {'F', 2}));
         }
         assertThat(dump(disk)).isEqualTo(golden());
     }
@@ -104,7 +109,8 @@ class StoredFormatsTest {
         return new RaftMembership(
                 List.of(
                         new RaftMember(new NodeAddress(NODE, "10.0.0.1", 7300), true, 5),
-                        RaftMember.learner(new NodeAddress(new NodeName("fra-2"), "10.0.0.2", 7300))));
+                        RaftMember.learner(
+                                new NodeAddress(new NodeName("fra-2"), "10.0.0.2", 7300))));
     }
 
     private static byte[] payload(int index) {
@@ -118,9 +124,7 @@ class StoredFormatsTest {
         }
     }
 
-    /**
- * Returns a hex dump of each file with its name and size, omitting all-zero rows.
- */
+    /** Returns a hex dump of each file with its name and size, omitting all-zero rows. */
     private static String dump(MemoryDisk disk) {
         StringBuilder text = new StringBuilder();
         for (String name : disk.listFiles()) {

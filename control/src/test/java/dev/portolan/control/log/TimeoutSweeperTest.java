@@ -37,7 +37,8 @@ class TimeoutSweeperTest {
         long start = System.nanoTime();
         assertThatThrownBy(() ->
                         sweeper.await(
-                                new CompletableFuture<>(), CallDeadline.after(Duration.ofMillis(100))))
+                                new CompletableFuture<>(),
+                                CallDeadline.after(Duration.ofMillis(100))))
                 .isInstanceOf(TimeoutException.class);
         assertThat(Duration.ofNanos(System.nanoTime() - start))
                 .isBetween(Duration.ofMillis(100), Duration.ofSeconds(10));

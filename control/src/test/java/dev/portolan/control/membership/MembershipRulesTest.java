@@ -3,9 +3,9 @@ package dev.portolan.control.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.control.raft.LogPosition;
 import dev.portolan.control.raft.RaftMember;
 import dev.portolan.control.raft.RaftMembership;
-import dev.portolan.control.raft.LogPosition;
 import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.control.raft.RaftStatus.Progress;
 import dev.portolan.model.control.ControlCluster.Refused;
@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tests the membership rules on clusters written as {@code a b:200000 c:silent d:joining}. The first node is the leader, at index 1,000,000. A suffix gives a node's lag in entries, or its state.
+ * Tests the membership rules on clusters written as {@code a b:200000 c:silent d:joining}. The
+ * first node is the leader, at index 1,000,000. A suffix gives a node's lag in entries, or its
+ * state.
  */
 class MembershipRulesTest {
     private static final long LAST_INDEX = 1_000_000;
@@ -60,7 +62,8 @@ class MembershipRulesTest {
     void allowsRemovalOnlyIfQuorumRemains(
             String cluster, String removed, boolean force, String expectedError) {
         MembershipDecision<RaftMembership> decision =
-                MembershipRules.remove(leaderStatus(cluster), new NodeName(removed), force, ELECTION_TIMEOUT);
+                MembershipRules.remove(
+                        leaderStatus(cluster), new NodeName(removed), force, ELECTION_TIMEOUT);
 
         if (expectedError == null) {
             assertThat(allowed(decision))
@@ -82,8 +85,14 @@ class MembershipRulesTest {
                     a           | b    | 0.0.0.0  | 7443 | UNSAFE | is a wildcard address
                     """)
     void rejectsDuplicateUnreachableOrExcessNode(
-            String cluster, String name, String host, int port, Reason reason, String expectedMessage) {
-        Refused refused = refused(MembershipRules.add(leaderStatus(cluster), address(name, host, port)));
+            String cluster,
+            String name,
+            String host,
+            int port,
+            Reason reason,
+            String expectedMessage) {
+        Refused refused =
+                refused(MembershipRules.add(leaderStatus(cluster), address(name, host, port)));
 
         assertThat(refused.reason()).isEqualTo(reason);
         assertThat(refused.message()).contains(expectedMessage);
@@ -91,18 +100,24 @@ class MembershipRulesTest {
 
     @Test
     void addsNodeAsLearner() {
-        RaftMembership next = allowed(MembershipRules.add(leaderStatus("a"), address("b", "10.0.0.2", 7443)));
+        RaftMembership next =
+                allowed(MembershipRules.add(leaderStatus("a"), address("b", "10.0.0.2", 7443)));
 
         assertThat(next).hasToString("a,b (joining)");
     }
 
     @Test
     void rejectsRemoteNodeWhileLeaderIsOnLoopback() {
-        RaftStatus singleNode = singleNodeAt(leaderStatus("a"), new NodeAddress(new NodeName("a"), "127.0.0.1", 7443));
+        RaftStatus singleNode =
+                singleNodeAt(
+                        leaderStatus("a"), new NodeAddress(new NodeName("a"), "127.0.0.1", 7443));
 
-        assertThat(refused(MembershipRules.add(singleNode, address("b", "10.0.0.2", 7443))).message())
+        assertThat(
+                        refused(MembershipRules.add(singleNode, address("b", "10.0.0.2", 7443)))
+                                .message())
                 .isEqualTo(
-                        "a is at 127.0.0.1, where b cannot reach it: set its control.raft to a routable address and restart it");
+                        "a is at 127.0.0.1, where b cannot reach it: set its control.raft to a"
+                                + " routable address and restart it");
         assertThat(allowed(MembershipRules.add(singleNode, address("b", "127.0.0.1", 7444))).all())
                 .hasSize(2);
     }
@@ -113,7 +128,10 @@ class MembershipRulesTest {
 
         assertThat(MembershipRules.updateSingleNodeAddress(leaderStatus("a"), moved))
                 .contains(new RaftMembership(List.of(new RaftMember(moved, true, 1))));
-        assertThat(MembershipRules.updateSingleNodeAddress(singleNodeAt(leaderStatus("a"), moved), moved)).isEmpty();
+        assertThat(
+                        MembershipRules.updateSingleNodeAddress(
+                                singleNodeAt(leaderStatus("a"), moved), moved))
+                .isEmpty();
         assertThat(MembershipRules.updateSingleNodeAddress(leaderStatus("a b"), moved)).isEmpty();
     }
 
@@ -124,7 +142,9 @@ class MembershipRulesTest {
         assertThat(refused(MembershipRules.add(busy, address("d", "10.0.0.4", 7443))).reason())
                 .isEqualTo(Reason.BUSY);
         assertThat(
-                        refused(MembershipRules.remove(busy, new NodeName("b"), false, ELECTION_TIMEOUT))
+                        refused(
+                                        MembershipRules.remove(
+                                                busy, new NodeName("b"), false, ELECTION_TIMEOUT))
                                 .reason())
                 .isEqualTo(Reason.BUSY);
     }
@@ -151,7 +171,9 @@ class MembershipRulesTest {
             String cluster, String to, String expectedLeader, String expectedError) {
         MembershipDecision<NodeName> decision =
                 MembershipRules.chooseTransferee(
-                        leaderStatus(cluster), Optional.ofNullable(to).map(NodeName::new), ELECTION_TIMEOUT);
+                        leaderStatus(cluster),
+                        Optional.ofNullable(to).map(NodeName::new),
+                        ELECTION_TIMEOUT);
 
         if (expectedError == null) {
             assertThat(allowed(decision)).hasToString(expectedLeader);
@@ -175,8 +197,9 @@ class MembershipRulesTest {
                         1,
                         Map.of());
 
-        assertThatThrownBy(
-                        () -> MembershipRules.remove(follower, new NodeName("a"), false, ELECTION_TIMEOUT))
+        assertThatThrownBy(() ->
+                        MembershipRules.remove(
+                                follower, new NodeName("a"), false, ELECTION_TIMEOUT))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -220,14 +243,18 @@ class MembershipRulesTest {
     }
 
     private static RaftStatus singleNodeAt(RaftStatus status, NodeAddress peer) {
-        return withMembership(status, new RaftMembership(List.of(new RaftMember(peer, true, 1))), status.membershipIndex());
+        return withMembership(
+                status,
+                new RaftMembership(List.of(new RaftMember(peer, true, 1))),
+                status.membershipIndex());
     }
 
     private static RaftStatus withPendingChange(RaftStatus status) {
         return withMembership(status, status.membership(), LAST_INDEX + 1);
     }
 
-    private static RaftStatus withMembership(RaftStatus status, RaftMembership membership, long membershipIndex) {
+    private static RaftStatus withMembership(
+            RaftStatus status, RaftMembership membership, long membershipIndex) {
         return new RaftStatus(
                 status.self(),
                 status.role(),
@@ -247,7 +274,8 @@ class MembershipRulesTest {
     private static <T> T allowed(MembershipDecision<T> decision) {
         return switch (decision) {
             case MembershipDecision.Allowed<T> allowed -> allowed.value();
-            case MembershipDecision.Denied<T> denied -> throw new AssertionError(denied.refusal().message());
+            case MembershipDecision.Denied<T> denied ->
+                    throw new AssertionError(denied.refusal().message());
         };
     }
 

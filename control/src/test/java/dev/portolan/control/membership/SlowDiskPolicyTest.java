@@ -2,8 +2,8 @@ package dev.portolan.control.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftStatus;
 import dev.portolan.control.raft.RaftStatus.Progress;
 import dev.portolan.model.control.NodeAddress;
@@ -61,7 +61,8 @@ class SlowDiskPolicyTest {
                         membership,
                         2,
                         Map.of(B, b, C, c));
-        return SlowDiskPolicy.chooseTransferee(status, Duration.ofMillis(syncMillis), ELECTION_TIMEOUT);
+        return SlowDiskPolicy.chooseTransferee(
+                status, Duration.ofMillis(syncMillis), ELECTION_TIMEOUT);
     }
 
     private static Progress activeFollower(long matchIndex, int latencyMillis) {

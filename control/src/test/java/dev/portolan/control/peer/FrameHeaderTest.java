@@ -33,7 +33,8 @@ class FrameHeaderTest {
     @Test
     void rejectsUnknownTypeAndNonZeroReservedByte() {
         assertThatThrownBy(() -> read(headerWithByte(1, 9))).hasMessageContaining("unknown type 9");
-        assertThatThrownBy(() -> read(headerWithByte(3, 7))).hasMessageContaining("7 in the reserved byte");
+        assertThatThrownBy(() -> read(headerWithByte(3, 7)))
+                .hasMessageContaining("7 in the reserved byte");
     }
 
     @Test

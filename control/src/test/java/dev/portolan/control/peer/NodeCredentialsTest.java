@@ -56,7 +56,9 @@ class NodeCredentialsTest {
         writePem("node.key", "PRIVATE KEY", CREDENTIALS.key().getEncoded());
         writePem("ca.crt", "CERTIFICATE", AUTHORITY.certificate().getEncoded());
         return NodeCredentials.fromFiles(
-                directory.resolve("node.crt"), directory.resolve("node.key"), directory.resolve("ca.crt"));
+                directory.resolve("node.crt"),
+                directory.resolve("node.key"),
+                directory.resolve("ca.crt"));
     }
 
     private void writePem(String file, String label, byte[] content) throws IOException {

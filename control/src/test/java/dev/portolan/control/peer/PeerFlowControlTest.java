@@ -40,7 +40,9 @@ final class PeerFlowControlTest {
 
     @Test
     void countsSmallFrameAtMinimumWeight() {
-        assertThat(PeerFlowControl.weight(new FrameHeader(FrameType.ONE_WAY, 1, 10, 0))).isEqualTo(1_024);
-        assertThat(PeerFlowControl.weight(new FrameHeader(FrameType.ONE_WAY, 1, 5_000, 0))).isEqualTo(5_016);
+        assertThat(PeerFlowControl.weight(new FrameHeader(FrameType.ONE_WAY, 1, 10, 0)))
+                .isEqualTo(1_024);
+        assertThat(PeerFlowControl.weight(new FrameHeader(FrameType.ONE_WAY, 1, 5_000, 0)))
+                .isEqualTo(5_016);
     }
 }

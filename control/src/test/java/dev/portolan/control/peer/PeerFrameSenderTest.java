@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 
-/**
- * Tests which thread writes a frame, and the order of frames.
- */
+/** Tests which thread writes a frame, and the order of frames. */
 @Timeout(20)
 final class PeerFrameSenderTest {
     private final PeerFlowControl flow = new PeerFlowControl();
@@ -74,7 +72,8 @@ final class PeerFrameSenderTest {
         }
         stream.await(199);
         stream.writers.clear();
-        stream.writePermits.acquire(stream.writePermits.availablePermits()); // simulates full socket buffers
+        stream.writePermits.acquire(
+                stream.writePermits.availablePermits()); // simulates full socket buffers
         assertThat(sender.send(frame(200, 10))).isTrue();
         assertThat(stream.writers).doesNotContain(Thread.currentThread());
     }
@@ -82,7 +81,8 @@ final class PeerFrameSenderTest {
     @Test
     void sendsNothingAfterProtocolError() throws Exception {
         PeerFrameSender sender = open(new PeerFrameSender(flow));
-        assertThat(sender.enqueue(PeerFrame.withReason(FrameType.PROTOCOL_ERROR, 0, 77, "no"))).isTrue();
+        assertThat(sender.enqueue(PeerFrame.withReason(FrameType.PROTOCOL_ERROR, 0, 77, "no")))
+                .isTrue();
         for (Thread writer : stream.started) {
             writer.join();
         }
@@ -102,9 +102,7 @@ final class PeerFrameSenderTest {
         assertThat(stream.writtenIds()).isSorted().hasSize(PeerFrameSender.QUEUE_CAPACITY);
     }
 
-    /**
- * Starts the writer thread and waits until it is idle.
- */
+    /** Starts the writer thread and waits until it is idle. */
     private PeerFrameSender open(PeerFrameSender sender) throws Exception {
         Thread writer = start(sender);
         assertThat(sender.enqueue(frame(1, 10))).isTrue();
@@ -134,9 +132,7 @@ final class PeerFrameSenderTest {
         return PeerFrame.of(FrameType.ONE_WAY, 1, id, new byte[length]);
     }
 
-    /**
- * A stream that records the writing threads, and blocks when it runs out of permits.
- */
+    /** A stream that records the writing threads, and blocks when it runs out of permits. */
     private static final class RecordingStream extends OutputStream {
         final Semaphore writePermits = new Semaphore(1_000_000);
         final List<Thread> started = new ArrayList<>();
@@ -162,9 +158,7 @@ final class PeerFrameSenderTest {
             }
         }
 
-        /**
- * Returns the IDs of the completely written frames, in order.
- */
+        /** Returns the IDs of the completely written frames, in order. */
         synchronized List<Long> writtenIds() throws IOException {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));
             List<Long> ids = new ArrayList<>();

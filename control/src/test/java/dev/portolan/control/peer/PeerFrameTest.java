@@ -23,9 +23,7 @@ class PeerFrameTest {
         new Random(1).nextBytes(sent);
     }
 
-    /**
- * A stream that delivers 64 KiB per 30 ms.
- */
+    /** A stream that delivers 64 KiB per 30 ms. */
     private static final class SlowInputStream extends FilterInputStream {
         SlowInputStream(byte[] bytes) {
             super(new ByteArrayInputStream(bytes));
@@ -46,13 +44,15 @@ class PeerFrameTest {
     void reportsProgressDuringSlowRead() throws IOException {
         AtomicInteger progressCalls = new AtomicInteger();
         DataInputStream in = new DataInputStream(new SlowInputStream(sent));
-        assertThat(PeerFrame.readPayload(in, LENGTH, progressCalls::incrementAndGet)).isEqualTo(sent);
+        assertThat(PeerFrame.readPayload(in, LENGTH, progressCalls::incrementAndGet))
+                .isEqualTo(sent);
         assertThat(progressCalls.get()).isBetween(1, 3);
     }
 
     @Test
     void failsOnTruncatedPayload() {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(sent));
-        assertThatThrownBy(() -> PeerFrame.readPayload(in, LENGTH + 1)).isInstanceOf(EOFException.class);
+        assertThatThrownBy(() -> PeerFrame.readPayload(in, LENGTH + 1))
+                .isInstanceOf(EOFException.class);
     }
 }

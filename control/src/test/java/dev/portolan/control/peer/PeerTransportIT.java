@@ -81,7 +81,8 @@ class PeerTransportIT {
         start("b", AUTHORITY.sourceFor("north", "b"));
         presented.set(AUTHORITY.issue("portolan://south/a", DAY));
 
-        assertRejected(a, "portolan://south/a belongs to another control cluster; this one is north");
+        assertRejected(
+                a, "portolan://south/a belongs to another control cluster; this one is north");
     }
 
     @Test
@@ -199,7 +200,9 @@ class PeerTransportIT {
         assertThatThrownBy(() -> start("a", AUTHORITY.sourceFor("north", "b")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage(
-                        "the certificate of this node is for portolan://north/b; it must have portolan://north/a as its only subject alternative name of that form");
+                        "the certificate of this node is for portolan://north/b; it must have"
+                                + " portolan://north/a as its only subject alternative name of that"
+                                + " form");
         NodeCredentials expired = AUTHORITY.issue("portolan://north/a", DAY.negated());
         assertThatThrownBy(() -> start("a", () -> expired))
                 .isInstanceOf(IllegalStateException.class)
@@ -245,7 +248,9 @@ class PeerTransportIT {
                 .isInstanceOf(PeerTransport.NotSentException.class)
                 .hasMessageContaining("65 bytes exceeds the limit of 64");
         assertThat(failure(echo(a, LARGER_ECHO, "x".repeat(65))))
-                .hasMessageContaining("refused a frame from this node: echo request of 65 bytes exceeds the limit of 64");
+                .hasMessageContaining(
+                        "refused a frame from this node: echo request of 65 bytes exceeds the limit"
+                                + " of 64");
     }
 
     @Test
@@ -286,7 +291,8 @@ class PeerTransportIT {
 
     private PeerTransport start(String name, CredentialSource credentials) throws IOException {
         PeerTransport transport =
-                PeerTransport.withStaticPeers(peers, new PeerIdentity("north", id(name)), credentials);
+                PeerTransport.withStaticPeers(
+                        peers, new PeerIdentity("north", id(name)), credentials);
         transports.add(transport);
         transport.handle(ECHO, PeerTransportIT::handleEcho);
         transport.start();

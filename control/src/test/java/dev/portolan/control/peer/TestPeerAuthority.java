@@ -25,9 +25,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A certificate authority that issues control node certificates for tests.
- */
+/** A certificate authority that issues control node certificates for tests. */
 public final class TestPeerAuthority {
     private static final Duration DAY = Duration.ofDays(1);
 
@@ -46,19 +44,18 @@ public final class TestPeerAuthority {
         return certificate;
     }
 
-    /**
- * Returns a source of valid credentials for a node.
- */
+    /** Returns a source of valid credentials for a node. */
     public CredentialSource sourceFor(String cluster, String node) {
         NodeCredentials credentials = issue("portolan://" + cluster + "/" + node, DAY);
         return () -> credentials;
     }
 
     /**
- * Issues a certificate.
- * @param uri the subject alternative name
- * @param validFor the remaining validity; negative for an expired certificate
- */
+     * Issues a certificate.
+     *
+     * @param uri the subject alternative name
+     * @param validFor the remaining validity; negative for an expired certificate
+     */
     public NodeCredentials issue(String uri, Duration validFor) {
         KeyPair nodeKeys = newKeys();
         X509Certificate issued =
@@ -69,7 +66,8 @@ public final class TestPeerAuthority {
         return new NodeCredentials(List.of(issued), nodeKeys.getPrivate(), List.of(certificate));
     }
 
-    private JcaX509v3CertificateBuilder builder(X500Name subject, KeyPair subjectKeys, Instant notAfter) {
+    private JcaX509v3CertificateBuilder builder(
+            X500Name subject, KeyPair subjectKeys, Instant notAfter) {
         return new JcaX509v3CertificateBuilder(
                 name,
                 BigInteger.valueOf(serials.incrementAndGet()),

@@ -1,6 +1,4 @@
-/**
- * Tests of the peer transport, with valid and misbehaving peers.
- */
+/** Tests of the peer transport, with valid and misbehaving peers. */
 @NullMarked
 package dev.portolan.control.peer;
 

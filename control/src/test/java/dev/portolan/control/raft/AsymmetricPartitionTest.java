@@ -20,9 +20,7 @@ class AsymmetricPartitionTest {
 
     record Link(String from, String to) {}
 
-    /**
- * Each link is adjacent to its reverse.
- */
+    /** Each link is adjacent to its reverse. */
     private static final List<Link> LINKS =
             List.of(
                     new Link("a", "b"),
@@ -51,8 +49,8 @@ class AsymmetricPartitionTest {
     void connectedQuorumCommitsUnderStableLeader(List<Link> broken) {
         SimulatedRaftCluster cluster = SimulatedRaftCluster.of(3);
         cluster.awaitStableLeader();
-        broken.forEach(
-                link -> cluster.network().block(new NodeName(link.from()), new NodeName(link.to())));
+        broken.forEach(link ->
+                cluster.network().block(new NodeName(link.from()), new NodeName(link.to())));
         cluster.run(RUN_TIME);
         SimulatedRaftNode leader = cluster.leader().orElseThrow();
         long term = leader.term();

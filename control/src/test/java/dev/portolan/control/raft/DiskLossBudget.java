@@ -6,16 +6,15 @@ import java.util.Collection;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * The limit on simulated disk losses, which ensures that a quorum always keeps its data.
- */
-record DiskLossBudget(Collection<SimulatedRaftNode> nodes, Function<NodeName, SimulatedRaftNode> byName) {
-    /**
- * Returns true if the node still has the disk that the membership records.
- */
+/** The limit on simulated disk losses, which ensures that a quorum always keeps its data. */
+record DiskLossBudget(
+        Collection<SimulatedRaftNode> nodes, Function<NodeName, SimulatedRaftNode> byName) {
+    /** Returns true if the node still has the disk that the membership records. */
     boolean isIntact(RaftMember member) {
         SimulatedRaftNode node = byName.apply(member.id());
-        return member.diskId() == RaftMember.UNKNOWN_DISK ? !node.hasLostDisk() : member.diskId() == node.diskId();
+        return member.diskId() == RaftMember.UNKNOWN_DISK
+                ? !node.hasLostDisk()
+                : member.diskId() == node.diskId();
     }
 
     boolean hasIntactQuorum(RaftMembership membership) {
@@ -23,8 +22,9 @@ record DiskLossBudget(Collection<SimulatedRaftNode> nodes, Function<NodeName, Si
     }
 
     /**
- * Returns true if an intact quorum would remain in every node's membership, even after a learner is promoted.
- */
+     * Returns true if an intact quorum would remain in every node's membership, even after a
+     * learner is promoted.
+     */
     boolean canLoseDisk(SimulatedRaftNode node) {
         return nodes.stream()
                 .map(SimulatedRaftNode::membership)
@@ -40,6 +40,7 @@ record DiskLossBudget(Collection<SimulatedRaftNode> nodes, Function<NodeName, Si
                 Stream.of(membership),
                 membership.all().stream()
                         .map(member ->
-                                membership.with(new RaftMember(member.address(), true, member.diskId()))));
+                                membership.with(
+                                        new RaftMember(member.address(), true, member.diskId()))));
     }
 }

@@ -16,7 +16,8 @@ class ElectionCampaignTest {
 
     @Test
     void winsWithQuorumOfValidVotes() {
-        RaftMembership membership = RaftMembership.NONE.with(voter(A, 1)).with(voter(B, 2)).with(voter(C, 3));
+        RaftMembership membership =
+                RaftMembership.NONE.with(voter(A, 1)).with(voter(B, 2)).with(voter(C, 3));
         campaign.recordVote(A, new RequestVoteResponse(2, false, true, 1));
         campaign.recordVote(B, new RequestVoteResponse(2, false, false, 2));
         campaign.recordVote(B, new RequestVoteResponse(2, true, true, 2));
@@ -43,7 +44,8 @@ class ElectionCampaignTest {
 
     @Test
     void reportsUnresponsiveVoters() {
-        RaftMembership membership = RaftMembership.NONE.with(voter(A, 1)).with(voter(B, 2)).with(voter(C, 3));
+        RaftMembership membership =
+                RaftMembership.NONE.with(voter(A, 1)).with(voter(B, 2)).with(voter(C, 3));
         campaign.recordVote(A, new RequestVoteResponse(2, false, true, 1));
         campaign.recordVote(C, new RequestVoteResponse(2, false, false, 3));
         assertThat(campaign.unresponsiveVoters(membership)).containsExactly(B);

@@ -11,7 +11,8 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 
 /**
- * Measures the time without a leader over many seeds, in virtual time on a fast network. The election timeout is one second, and a split vote must not cost a second timeout.
+ * Measures the time without a leader over many seeds, in virtual time on a fast network. The
+ * election timeout is one second, and a split vote must not cost a second timeout.
  */
 class ElectionTimesTest {
     private static final int SEEDS = 1_000;
@@ -22,7 +23,8 @@ class ElectionTimesTest {
     void electsLeaderSoonAfterLastInitialNodeStarts() {
         long[] millis =
                 measure(seed -> {
-                    SimulatedRaftCluster cluster = new SimulatedRaftCluster(seed, 3, RaftDriverBug.NONE);
+                    SimulatedRaftCluster cluster =
+                            new SimulatedRaftCluster(seed, 3, RaftDriverBug.NONE);
                     SimulatedRaftNode late = cluster.node(new NodeName("c"));
                     late.crash();
                     cluster.run(Duration.ofSeconds(3));
@@ -37,7 +39,8 @@ class ElectionTimesTest {
     void replacesCrashedLeaderWithinTwoElectionTimeouts() {
         long[] millis =
                 measure(seed -> {
-                    SimulatedRaftCluster cluster = new SimulatedRaftCluster(seed, 3, RaftDriverBug.NONE);
+                    SimulatedRaftCluster cluster =
+                            new SimulatedRaftCluster(seed, 3, RaftDriverBug.NONE);
                     cluster.awaitStableLeader().crash();
                     return millisUntilLeader(cluster);
                 });
@@ -55,9 +58,7 @@ class ElectionTimesTest {
         return steps * STEP.toMillis();
     }
 
-    /**
- * Runs the scenario for each seed and returns the sorted durations in milliseconds.
- */
+    /** Runs the scenario for each seed and returns the sorted durations in milliseconds. */
     private static long[] measure(LongUnaryOperator scenario) {
         return LongStream.rangeClosed(1, SEEDS).map(scenario).sorted().toArray();
     }

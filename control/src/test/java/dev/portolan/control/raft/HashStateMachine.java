@@ -2,9 +2,7 @@ package dev.portolan.control.raft;
 
 import java.nio.ByteBuffer;
 
-/**
- * A minimal state machine whose state is a running hash of all applied entries.
- */
+/** A minimal state machine whose state is a running hash of all applied entries. */
 final class HashStateMachine {
     private long appliedIndex;
     private long hash;

@@ -6,9 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 
-/**
- * Tests links so slow that one AppendEntries request takes longer than an election timeout.
- */
+/** Tests links so slow that one AppendEntries request takes longer than an election timeout. */
 class LowBandwidthTest {
     private static final long TRANSFER_NANOS = Duration.ofMillis(3_500).toNanos();
     private static final int COMMANDS = 60;

@@ -5,9 +5,7 @@ import dev.portolan.model.control.NodeName;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/**
- * An in-memory term and vote that survive the simulated restart of a {@link Raft} node.
- */
+/** An in-memory term and vote that survive the simulated restart of a {@link Raft} node. */
 final class MemoryHardStateStore implements HardStateStore {
     private final BiConsumer<Long, Optional<NodeName>> listener;
     private long term;
@@ -38,9 +36,7 @@ final class MemoryHardStateStore implements HardStateStore {
         listener.accept(term, vote);
     }
 
-    /**
- * Reverts the last save, as if it had not been synced.
- */
+    /** Reverts the last save, as if it had not been synced. */
     void loseLastWrite() {
         term = previousTerm;
         vote = previousVote;

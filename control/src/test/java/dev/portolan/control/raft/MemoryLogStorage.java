@@ -7,21 +7,18 @@ import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /**
- * An in-memory log that models durability: a crash preserves the synced operations and a random prefix of the later ones.
+ * An in-memory log that models durability: a crash preserves the synced operations and a random
+ * prefix of the later ones.
  */
 final class MemoryLogStorage implements LogStorage {
     private static final int MAX_ENTRIES_PER_READ = 5;
 
-    /**
- * Called on each append with the previous last position and the new entry.
- */
+    /** Called on each append with the previous last position and the new entry. */
     private final BiConsumer<LogPosition, LogEntry> listener;
 
     private final List<LogEntry> entries = new ArrayList<>();
 
-    /**
- * Entries whose truncation is not synced yet, so a crash can bring them back.
- */
+    /** Entries whose truncation is not synced yet, so a crash can bring them back. */
     private final List<LogEntry> truncatedUnsynced = new ArrayList<>();
 
     private LogPosition base = LogPosition.START;
@@ -47,13 +44,12 @@ final class MemoryLogStorage implements LogStorage {
         return index == base.index() ? base.term() : entry(index).term();
     }
 
-    /**
- * Returns only a few entries per call, as if they were large.
- */
+    /** Returns only a few entries per call, as if they were large. */
     @Override
     public List<LogEntry> read(long from, int maxBytes) {
         int first = offset(from);
-        return List.copyOf(entries.subList(first, Math.min(first + MAX_ENTRIES_PER_READ, entries.size())));
+        return List.copyOf(
+                entries.subList(first, Math.min(first + MAX_ENTRIES_PER_READ, entries.size())));
     }
 
     @Override
@@ -70,7 +66,8 @@ final class MemoryLogStorage implements LogStorage {
     @Override
     public void truncateAfter(long index) {
         if (index < syncedIndex) {
-            truncatedUnsynced.addAll(0, entries.subList(offset(index + 1), offset(syncedIndex + 1)));
+            truncatedUnsynced.addAll(
+                    0, entries.subList(offset(index + 1), offset(syncedIndex + 1)));
             syncedIndex = index;
         }
         entries.subList(offset(index + 1), entries.size()).clear();
@@ -94,9 +91,7 @@ final class MemoryLogStorage implements LogStorage {
         return entries.get(offset(index));
     }
 
-    /**
- * Discards the entries that a snapshot covers, except for the last {@code retained}.
- */
+    /** Discards the entries that a snapshot covers, except for the last {@code retained}. */
     void compact(RaftSnapshot newSnapshot, int retained) {
         snapshot = Optional.of(newSnapshot);
         long last = newSnapshot.lastIncluded().index() - retained;

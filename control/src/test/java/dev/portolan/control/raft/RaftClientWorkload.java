@@ -3,7 +3,8 @@ package dev.portolan.control.raft;
 import java.util.random.RandomGenerator;
 
 /**
- * Simulated clients that send random reads and writes to every node that considers itself the leader.
+ * Simulated clients that send random reads and writes to every node that considers itself the
+ * leader.
  */
 final class RaftClientWorkload {
     private static final long MAX_INTERVAL_NANOS = 60_000_000;

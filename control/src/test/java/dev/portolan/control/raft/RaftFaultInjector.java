@@ -11,7 +11,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * A source of random node, disk and network faults, leadership transfers and membership changes for a simulated cluster.
+ * A source of random node, disk and network faults, leadership transfers and membership changes for
+ * a simulated cluster.
  */
 final class RaftFaultInjector {
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -24,8 +25,9 @@ final class RaftFaultInjector {
     private boolean stopped;
 
     /**
- * Enables a random subset of the faults for each seed, because some faults mask the bugs that others expose.
- */
+     * Enables a random subset of the faults for each seed, because some faults mask the bugs that
+     * others expose.
+     */
     RaftFaultInjector(SimulatedRaftCluster cluster, SimulatedRaftAdmin simulatedRaftAdmin) {
         this.cluster = cluster;
         this.simulatedRaftAdmin = simulatedRaftAdmin;
@@ -80,7 +82,8 @@ final class RaftFaultInjector {
     private void crash(SimulatedRaftNode node) {
         if (node.isUp()) {
             node.crash();
-            cluster.time().scheduleAfter(random.nextLong(5 * SECOND_NANOS), () -> startIfDown(node));
+            cluster.time()
+                    .scheduleAfter(random.nextLong(5 * SECOND_NANOS), () -> startIfDown(node));
         }
     }
 
@@ -105,8 +108,9 @@ final class RaftFaultInjector {
     }
 
     /**
- * Returns true if another initial member still has its disk. If none did, they would bootstrap a new cluster.
- */
+     * Returns true if another initial member still has its disk. If none did, they would bootstrap
+     * a new cluster.
+     */
     private boolean hasIntactInitialPeer(SimulatedRaftNode node) {
         return node.initialMembership().all().stream()
                 .anyMatch(member ->
@@ -173,9 +177,7 @@ final class RaftFaultInjector {
         simulatedRaftAdmin.setDesired(next);
     }
 
-    /**
- * Picks a node with a bias towards the leader, where faults matter most.
- */
+    /** Picks a node with a bias towards the leader, where faults matter most. */
     private SimulatedRaftNode randomNode() {
         List<SimulatedRaftNode> all = List.copyOf(cluster.nodes());
         SimulatedRaftNode any = all.get(random.nextInt(all.size()));

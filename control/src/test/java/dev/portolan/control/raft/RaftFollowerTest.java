@@ -12,9 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/**
- * Tests a single follower with hand-written messages.
- */
+/** Tests a single follower with hand-written messages. */
 class RaftFollowerTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");
@@ -47,7 +45,8 @@ class RaftFollowerTest {
         appendEntries(A, 1, LogPosition.START, entry(1, 1), entry(2, 1));
         appendEntries(B, 2, LogPosition.START, entry(1, 2));
         assertThat(raft.tick(0).afterSync())
-                .containsExactly(new OutboundMessage(B, new AppendEntriesResponse(2, 1, true, 1, DISK_ID)));
+                .containsExactly(
+                        new OutboundMessage(B, new AppendEntriesResponse(2, 1, true, 1, DISK_ID)));
     }
 
     @Test
@@ -66,31 +65,38 @@ class RaftFollowerTest {
 
     @Test
     void doesNotRewindLeaderWhileInstallingSnapshot() {
-        RaftSnapshot snapshot = new RaftSnapshot(new LogPosition(10, 1), voters(A, B, C), new byte[0]);
+        RaftSnapshot snapshot =
+                new RaftSnapshot(new LogPosition(10, 1), voters(A, B, C), new byte[0]);
         raft.step(A, new RaftMessage.InstallSnapshot(1, 1, snapshot), 0);
         raft.step(A, new RaftMessage.AppendEntries(1, 2, new LogPosition(10, 1), List.of(), 10), 0);
         assertThat(raft.tick(0).immediate())
-                .containsExactly(new OutboundMessage(A, new AppendEntriesResponse(1, 2, false, 10, DISK_ID)));
+                .containsExactly(
+                        new OutboundMessage(
+                                A, new AppendEntriesResponse(1, 2, false, 10, DISK_ID)));
         raft.onSnapshotInstalled(0);
         assertThat(raft.tick(0).afterSync())
-                .containsExactly(new OutboundMessage(A, new AppendEntriesResponse(1, 1, true, 10, DISK_ID)));
+                .containsExactly(
+                        new OutboundMessage(A, new AppendEntriesResponse(1, 1, true, 10, DISK_ID)));
     }
 
     @Test
     void reportsLastIndexAfterSnapshotFails() {
-        RaftSnapshot snapshot = new RaftSnapshot(new LogPosition(10, 1), voters(A, B, C), new byte[0]);
+        RaftSnapshot snapshot =
+                new RaftSnapshot(new LogPosition(10, 1), voters(A, B, C), new byte[0]);
         raft.step(A, new RaftMessage.InstallSnapshot(1, 1, snapshot), 0);
         raft.onSnapshotFailed();
         raft.step(A, new RaftMessage.AppendEntries(1, 2, new LogPosition(10, 1), List.of(), 10), 0);
         assertThat(raft.tick(0).immediate())
-                .containsExactly(new OutboundMessage(A, new AppendEntriesResponse(1, 2, false, 0, DISK_ID)));
+                .containsExactly(
+                        new OutboundMessage(A, new AppendEntriesResponse(1, 2, false, 0, DISK_ID)));
     }
 
     @Test
     void responderAnswersOnlyPlainHeartbeatsAndMatchesRaft() {
         commitTwoEntries();
         HeartbeatResponder responder = raft.heartbeatResponder().orElseThrow();
-        RaftMessage.AppendEntries heartbeat = new RaftMessage.AppendEntries(1, 7, new LogPosition(2, 1), List.of(), 2);
+        RaftMessage.AppendEntries heartbeat =
+                new RaftMessage.AppendEntries(1, 7, new LogPosition(2, 1), List.of(), 2);
         raft.step(A, heartbeat, 0);
         assertThat(responder.respond(A, heartbeat))
                 .contains(raft.tick(0).afterSync().getLast().message());
@@ -99,7 +105,8 @@ class RaftFollowerTest {
         assertThat(
                         List.of(
                                 new RaftMessage.AppendEntries(2, 7, end, List.of(), 2),
-                                new RaftMessage.AppendEntries(1, 7, new LogPosition(1, 1), List.of(), 2),
+                                new RaftMessage.AppendEntries(
+                                        1, 7, new LogPosition(1, 1), List.of(), 2),
                                 new RaftMessage.AppendEntries(1, 7, end, List.of(entry(3, 1)), 2),
                                 new RaftMessage.AppendEntries(1, 7, end, List.of(), 3),
                                 new RaftMessage.TimeoutNow(1)))
@@ -140,19 +147,24 @@ class RaftFollowerTest {
     void deniesVoteToCandidateWithStaleLog() {
         appendEntries(A, 1, LogPosition.START, entry(1, 1), entry(2, 1));
         assertThat(requestVote(B, new LogPosition(1, 1)))
-                .contains(new OutboundMessage(B, new RaftMessage.RequestVoteResponse(2, false, false, DISK_ID)));
+                .contains(
+                        new OutboundMessage(
+                                B, new RaftMessage.RequestVoteResponse(2, false, false, DISK_ID)));
     }
 
     @Test
     void grantsVoteToUnknownCandidateWithNewerLog() {
         commitTwoEntries();
         assertThat(requestVote(D, new LogPosition(5, 1)))
-                .contains(new OutboundMessage(D, new RaftMessage.RequestVoteResponse(2, false, true, DISK_ID)));
+                .contains(
+                        new OutboundMessage(
+                                D, new RaftMessage.RequestVoteResponse(2, false, true, DISK_ID)));
     }
 
     /**
- * The message carries the commit index, because a removed node may hold a membership that was never committed.
- */
+     * The message carries the commit index, because a removed node may hold a membership that was
+     * never committed.
+     */
     @Test
     void exclusionCarriesCommitIndex() {
         commitTwoEntries();
@@ -162,21 +174,32 @@ class RaftFollowerTest {
 
     @Test
     void doesNotBecomeLeaderWithMismatchedDiskId() {
-        RaftMembership alone = RaftMembership.NONE.with(new RaftMember(SimulatedRaftCluster.address(C), true, DISK_ID + 1));
+        RaftMembership alone =
+                RaftMembership.NONE.with(
+                        new RaftMember(SimulatedRaftCluster.address(C), true, DISK_ID + 1));
         appendEntries(
                 A,
                 1,
                 LogPosition.START,
-                new LogEntry(new LogPosition(1, 1), LogEntry.Kind.CONF_CHANGE, RaftMembership.CODEC.encode(alone)));
+                new LogEntry(
+                        new LogPosition(1, 1),
+                        LogEntry.Kind.CONF_CHANGE,
+                        RaftMembership.CODEC.encode(alone)));
         raft.tick(Duration.ofSeconds(10).toNanos());
         assertThat(raft.status(0).role()).isNotEqualTo(RaftStatus.Role.LEADER);
     }
 
     @Test
     void acceptsExclusionAtIndexOfItsOwnMembership() {
-        RaftMembership others = voters(A, B).with(new RaftMember(SimulatedRaftCluster.address(C), true, DISK_ID + 1));
+        RaftMembership others =
+                voters(A, B)
+                        .with(new RaftMember(SimulatedRaftCluster.address(C), true, DISK_ID + 1));
         byte[] payload = RaftMembership.CODEC.encode(others);
-        appendEntries(A, 1, LogPosition.START, new LogEntry(new LogPosition(1, 1), LogEntry.Kind.CONF_CHANGE, payload));
+        appendEntries(
+                A,
+                1,
+                LogPosition.START,
+                new LogEntry(new LogPosition(1, 1), LogEntry.Kind.CONF_CHANGE, payload));
         Reason reason = Reason.DISK_MISMATCH;
         raft.step(A, new RaftMessage.Excluded(1, 1, reason), 0);
         assertThat(raft.exclusionReason()).contains(reason);
@@ -200,8 +223,8 @@ class RaftFollowerTest {
     }
 
     /**
- * Delivers a RequestVote long after the election timeout and returns the follower's messages.
- */
+     * Delivers a RequestVote long after the election timeout and returns the follower's messages.
+     */
     private List<OutboundMessage> requestVote(NodeName candidate, LogPosition last) {
         long later = Duration.ofSeconds(10).toNanos();
         long diskId = candidate.equals(B) ? 2 : 4;
@@ -209,7 +232,8 @@ class RaftFollowerTest {
         return raft.tick(later).immediate();
     }
 
-    private void appendEntries(NodeName leader, long term, LogPosition prevLog, LogEntry... entries) {
+    private void appendEntries(
+            NodeName leader, long term, LogPosition prevLog, LogEntry... entries) {
         raft.step(leader, new RaftMessage.AppendEntries(term, 1, prevLog, List.of(entries), 0), 0);
     }
 
@@ -223,7 +247,9 @@ class RaftFollowerTest {
             membership =
                     membership.with(
                             new RaftMember(
-                                    SimulatedRaftCluster.address(name), true, membership.all().size() + 1));
+                                    SimulatedRaftCluster.address(name),
+                                    true,
+                                    membership.all().size() + 1));
         }
         return membership;
     }

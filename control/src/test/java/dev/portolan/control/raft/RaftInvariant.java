@@ -9,13 +9,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/**
- * A Raft safety property, checked against every event of a simulation.
- */
+/** A Raft safety property, checked against every event of a simulation. */
 interface RaftInvariant {
-    /**
- * Returns a new instance of every invariant.
- */
+    /** Returns a new instance of every invariant. */
     static List<RaftInvariant> all() {
         return List.of(
                 new ElectionSafety(),
@@ -29,18 +25,14 @@ interface RaftInvariant {
                 new ExcludedNodeSilence());
     }
 
-    /**
- * Records an event and returns a description of the violation it causes, if any.
- */
+    /** Records an event and returns a description of the violation it causes, if any. */
     Optional<String> check(RaftTraceEvent event);
 
     private static Optional<String> violationIf(boolean violated, Supplier<String> message) {
         return violated ? Optional.of(message.get()) : Optional.empty();
     }
 
-    /**
- * At most one leader is elected in a term.
- */
+    /** At most one leader is elected in a term. */
     final class ElectionSafety implements RaftInvariant {
         private final Map<Long, RaftTraceEvent.BecameLeader> leaders = new HashMap<>();
 
@@ -51,13 +43,12 @@ interface RaftInvariant {
             }
             RaftTraceEvent.BecameLeader other = leaders.putIfAbsent(elected.term(), elected);
             return violationIf(
-                    other != null, () -> elected.node() + " was elected in the same term as " + other.node());
+                    other != null,
+                    () -> elected.node() + " was elected in the same term as " + other.node());
         }
     }
 
-    /**
- * A node's term never decreases, and it votes for at most one candidate per term.
- */
+    /** A node's term never decreases, and it votes for at most one candidate per term. */
     final class OneVotePerTerm implements RaftInvariant {
         private final Map<Long, RaftTraceEvent.Voted> lastVoteByDisk = new HashMap<>();
 
@@ -77,9 +68,7 @@ interface RaftInvariant {
         }
     }
 
-    /**
- * Two logs that have an entry with the same index and term are identical up to that entry.
- */
+    /** Two logs that have an entry with the same index and term are identical up to that entry. */
     final class LogMatching implements RaftInvariant {
         private final Map<LogPosition, RaftTraceEvent.Appended> entries = new HashMap<>();
 
@@ -88,7 +77,8 @@ interface RaftInvariant {
             if (!(event instanceof RaftTraceEvent.Appended appended)) {
                 return Optional.empty();
             }
-            RaftTraceEvent.Appended other = entries.putIfAbsent(appended.entry().position(), appended);
+            RaftTraceEvent.Appended other =
+                    entries.putIfAbsent(appended.entry().position(), appended);
             return violationIf(
                     other != null
                             && (!other.previous().equals(appended.previous())
@@ -98,9 +88,7 @@ interface RaftInvariant {
         }
     }
 
-    /**
- * All nodes commit the same entry at an index, and it never changes.
- */
+    /** All nodes commit the same entry at an index, and it never changes. */
     final class CommitStability implements RaftInvariant {
         private final Map<Long, LogEntry> committed = new HashMap<>();
 
@@ -113,14 +101,13 @@ interface RaftInvariant {
             return violationIf(
                     previous != null
                             && !(previous.position().equals(observed.entry().position())
-                                    && Arrays.equals(previous.payload(), observed.entry().payload())),
+                                    && Arrays.equals(
+                                            previous.payload(), observed.entry().payload())),
                     () -> observed + " conflicts with the committed entry " + previous);
         }
     }
 
-    /**
- * An entry committed in one term is in the log of every later leader.
- */
+    /** An entry committed in one term is in the log of every later leader. */
     final class LeaderCompleteness implements RaftInvariant {
         private final NavigableMap<Long, LogPosition> lastCommittedByTerm = new TreeMap<>();
 
@@ -134,7 +121,10 @@ interface RaftInvariant {
             } else if (event instanceof RaftTraceEvent.BecameLeader elected) {
                 for (LogPosition position : lastCommittedByTerm.headMap(elected.term()).values()) {
                     if (!contains(elected.log(), position)) {
-                        return Optional.of(elected.node() + " was elected without the committed entry " + position);
+                        return Optional.of(
+                                elected.node()
+                                        + " was elected without the committed entry "
+                                        + position);
                     }
                 }
             }
@@ -148,9 +138,7 @@ interface RaftInvariant {
         }
     }
 
-    /**
- * All nodes have the same state after applying the same index.
- */
+    /** All nodes have the same state after applying the same index. */
     final class StateMachineSafety implements RaftInvariant {
         private final Map<Long, RaftTraceEvent.Applied> states = new HashMap<>();
 
@@ -166,9 +154,7 @@ interface RaftInvariant {
         }
     }
 
-    /**
- * An acknowledged write is never replaced, and is part of the final state.
- */
+    /** An acknowledged write is never replaced, and is part of the final state. */
     final class WriteDurability implements RaftInvariant {
         private final NavigableMap<Long, LogPosition> acknowledged = new TreeMap<>();
         private final Map<Long, LogPosition> committed = new HashMap<>();
@@ -187,21 +173,28 @@ interface RaftInvariant {
                     event instanceof RaftTraceEvent.Converged end
                             && !acknowledged.isEmpty()
                             && acknowledged.lastKey() > end.index(),
-                    () -> acknowledged.lastEntry() + " was acknowledged, but the run ended with " + event);
+                    () ->
+                            acknowledged.lastEntry()
+                                    + " was acknowledged, but the run ended with "
+                                    + event);
         }
 
         private Optional<String> compare(long index) {
             LogPosition acknowledgedEntry = acknowledged.get(index);
             LogPosition committedEntry = committed.get(index);
             return violationIf(
-                    acknowledgedEntry != null && committedEntry != null && !acknowledgedEntry.equals(committedEntry),
-                    () -> acknowledgedEntry + " was acknowledged, but " + committedEntry + " is committed");
+                    acknowledgedEntry != null
+                            && committedEntry != null
+                            && !acknowledgedEntry.equals(committedEntry),
+                    () ->
+                            acknowledgedEntry
+                                    + " was acknowledged, but "
+                                    + committedEntry
+                                    + " is committed");
         }
     }
 
-    /**
- * A read reflects every entry that was acknowledged or applied before it started.
- */
+    /** A read reflects every entry that was acknowledged or applied before it started. */
     final class LinearizableReads implements RaftInvariant {
         private final Map<Long, Long> minIndexByRead = new HashMap<>();
         private long highestVisibleIndex;
@@ -209,14 +202,22 @@ interface RaftInvariant {
         @Override
         public Optional<String> check(RaftTraceEvent event) {
             switch (event) {
-                case RaftTraceEvent.Acknowledged observed -> highestVisibleIndex = Math.max(highestVisibleIndex, observed.command().index());
-                case RaftTraceEvent.Applied observed -> highestVisibleIndex = Math.max(highestVisibleIndex, observed.index());
-                case RaftTraceEvent.ReadStarted started -> minIndexByRead.put(started.readId(), highestVisibleIndex);
+                case RaftTraceEvent.Acknowledged observed ->
+                        highestVisibleIndex =
+                                Math.max(highestVisibleIndex, observed.command().index());
+                case RaftTraceEvent.Applied observed ->
+                        highestVisibleIndex = Math.max(highestVisibleIndex, observed.index());
+                case RaftTraceEvent.ReadStarted started ->
+                        minIndexByRead.put(started.readId(), highestVisibleIndex);
                 case RaftTraceEvent.ReadCompleted response -> {
                     long minIndex = minIndexByRead.remove(response.readId());
                     return violationIf(
                             response.index() < minIndex,
-                            () -> response + " is stale: index " + minIndex + " was visible before it started");
+                            () ->
+                                    response
+                                            + " is stale: index "
+                                            + minIndex
+                                            + " was visible before it started");
                 }
                 default -> {}
             }
@@ -224,9 +225,7 @@ interface RaftInvariant {
         }
     }
 
-    /**
- * A node sends no messages after it learns of its exclusion.
- */
+    /** A node sends no messages after it learns of its exclusion. */
     final class ExcludedNodeSilence implements RaftInvariant {
         @Override
         public Optional<String> check(RaftTraceEvent event) {

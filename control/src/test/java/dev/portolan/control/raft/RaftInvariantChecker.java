@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The observer of a simulated cluster. It passes each event to every {@link RaftInvariant} and fails at the first violation.
+ * The observer of a simulated cluster. It passes each event to every {@link RaftInvariant} and
+ * fails at the first violation.
  */
 final class RaftInvariantChecker {
     private final VirtualTime time;
@@ -22,12 +23,16 @@ final class RaftInvariantChecker {
     }
 
     void observe(RaftTraceEvent event) {
-        observedTypes.add(event instanceof RaftTraceEvent.MessageSent sent ? sent.message().getClass() : event.getClass());
+        observedTypes.add(
+                event instanceof RaftTraceEvent.MessageSent sent
+                        ? sent.message().getClass()
+                        : event.getClass());
         if (isTracing) {
             listener.accept("%.6f %s".formatted(time.now() / 1e9, event));
         }
         for (RaftInvariant invariant : invariants) {
-            invariant.check(event)
+            invariant
+                    .check(event)
                     .ifPresent(violation -> {
                         throw new AssertionError(
                                 invariant.getClass().getSimpleName() + ": " + violation);
@@ -35,16 +40,12 @@ final class RaftInvariantChecker {
         }
     }
 
-    /**
- * Returns the event and message types that have occurred.
- */
+    /** Returns the event and message types that have occurred. */
     Set<Class<?>> observedTypes() {
         return observedTypes;
     }
 
-    /**
- * Starts writing one line per event to {@code sink}.
- */
+    /** Starts writing one line per event to {@code sink}. */
     void traceTo(Consumer<String> sink) {
         listener = sink;
         isTracing = true;

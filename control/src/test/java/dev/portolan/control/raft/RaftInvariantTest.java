@@ -11,16 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Verifies that each invariant detects a violation that no other one does.
- */
+/** Verifies that each invariant detects a violation that no other one does. */
 class RaftInvariantTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");
 
-    /**
- * A history of events and the invariant that must reject it.
- */
+    /** A history of events and the invariant that must reject it. */
     record Violation(Class<? extends RaftInvariant> expected, List<RaftTraceEvent> events) {
         Violation(Class<? extends RaftInvariant> expected, RaftTraceEvent... events) {
             this(expected, List.of(events));

@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/**
- * Tests a single leader with hand-written responses.
- */
+/** Tests a single leader with hand-written responses. */
 class RaftLeaderTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");
@@ -25,12 +23,11 @@ class RaftLeaderTest {
     private final MemoryLogStorage log = new MemoryLogStorage((before, entry) -> {});
     private Raft raft;
 
-    /**
- * Elects node a in term 2, with an entry from term 1 that no other node has.
- */
+    /** Elects node a in term 2, with an entry from term 1 that no other node has. */
     @BeforeEach
     void becomeLeader() {
-        RaftMembership membership = RaftMembership.NONE.with(voter(A, 1)).with(voter(B, 2)).with(voter(C, 3));
+        RaftMembership membership =
+                RaftMembership.NONE.with(voter(A, 1)).with(voter(B, 2)).with(voter(C, 3));
         log.append(List.of(new LogEntry(new LogPosition(1, 1), LogEntry.Kind.NO_OP, new byte[0])));
         MemoryHardStateStore hardState = new MemoryHardStateStore((term, vote) -> {});
         hardState.save(1, Optional.of(A));
@@ -71,7 +68,9 @@ class RaftLeaderTest {
         assertThat(raft.proposeMembership(all.without(B).without(C), NOW)).isEmpty();
         assertThat(
                         raft.proposeMembership(
-                                all.with(RaftMember.initialVoter(SimulatedRaftCluster.address(new NodeName("d")))),
+                                all.with(
+                                        RaftMember.initialVoter(
+                                                SimulatedRaftCluster.address(new NodeName("d")))),
                                 NOW))
                 .isEmpty();
         assertThat(raft.proposeMembership(all.without(B), NOW)).isPresent();
@@ -109,14 +108,13 @@ class RaftLeaderTest {
         assertThat(recipientsAt(NOW + Duration.ofMillis(2).toNanos())).containsExactly(B);
     }
 
-    /**
- * Commits a command that the follower acknowledges after {@code millis}.
- */
+    /** Commits a command that the follower acknowledges after {@code millis}. */
     private void replicateWithLatency(NodeName follower, int millis) {
         raft.propose(List.of(new byte[0]));
         long sequence = 0;
         for (OutboundMessage outbound : raft.tick(NOW).immediate()) {
-            if (outbound.to().equals(follower) && outbound.message() instanceof RaftMessage.AppendEntries append) {
+            if (outbound.to().equals(follower)
+                    && outbound.message() instanceof RaftMessage.AppendEntries append) {
                 sequence = append.sequence();
             }
         }
@@ -124,7 +122,10 @@ class RaftLeaderTest {
         raft.onLogSynced();
         long diskId = follower.equals(B) ? 2 : 3;
         long ackTime = NOW + Duration.ofMillis(millis).toNanos();
-        raft.step(follower, new AppendEntriesResponse(2, sequence, true, log.last().index(), diskId), ackTime);
+        raft.step(
+                follower,
+                new AppendEntriesResponse(2, sequence, true, log.last().index(), diskId),
+                ackTime);
         raft.tick(ackTime);
     }
 
@@ -136,7 +137,10 @@ class RaftLeaderTest {
     void resetsProgressOfReplacedNode() {
         acknowledge(B, 2, 2);
         acknowledge(C, 3, 2);
-        RaftMembership next = raft.status(NOW).membership().with(RaftMember.learner(SimulatedRaftCluster.address(C)));
+        RaftMembership next =
+                raft.status(NOW)
+                        .membership()
+                        .with(RaftMember.learner(SimulatedRaftCluster.address(C)));
         raft.proposeMembership(next, NOW);
         acknowledge(B, 2, 3);
         raft.step(C, new AppendEntriesResponse(2, 1, true, 2, 3), NOW);

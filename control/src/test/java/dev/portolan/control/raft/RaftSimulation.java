@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * One seeded simulation run: injects faults into a Raft cluster under load, then checks that it recovers once they stop.
+ * One seeded simulation run: injects faults into a Raft cluster under load, then checks that it
+ * recovers once they stop.
  */
 final class RaftSimulation {
     private static final Duration FAULT_PHASE = Duration.ofSeconds(30);
@@ -30,9 +31,10 @@ final class RaftSimulation {
     }
 
     /**
- * Runs one seed. A failure includes a trace of the last events.
- * @return the event and message types that occurred
- */
+     * Runs one seed. A failure includes a trace of the last events.
+     *
+     * @return the event and message types that occurred
+     */
     static Set<Class<?>> run(long seed, RaftDriverBug bug) {
         RaftSimulation simulation = new RaftSimulation(seed, bug);
         try {
@@ -49,9 +51,7 @@ final class RaftSimulation {
         return simulation.cluster.checker().observedTypes();
     }
 
-    /**
- * Reruns a seed with tracing and returns the last lines. Runs are deterministic.
- */
+    /** Reruns a seed with tracing and returns the last lines. Runs are deterministic. */
     private static Collection<String> replayWithTrace(long seed, RaftDriverBug bug) {
         Deque<String> lines = new ArrayDeque<>();
         RaftSimulation simulation = new RaftSimulation(seed, bug);
@@ -81,7 +81,10 @@ final class RaftSimulation {
         faults.stop();
         assertWithin(ELECTION_DEADLINE, "a leader is elected", () -> cluster.leader().isPresent());
         assertWithin(REPAIR_DEADLINE, "the membership is " + admin.desired(), admin::isConverged);
-        assertWithin(REPAIR_DEADLINE, "removed nodes learn of their removal", this::areRemovedNodesNotified);
+        assertWithin(
+                REPAIR_DEADLINE,
+                "removed nodes learn of their removal",
+                this::areRemovedNodesNotified);
         clients.stop();
         cluster.run(QUIET_PERIOD);
         assertWritesThroughEveryNode();
@@ -96,19 +99,23 @@ final class RaftSimulation {
         if (cluster.awaitStableLeader() != leader
                 || leader.term() != term
                 || leader.lastIndex() != before + cluster.members().size()) {
-            throw new AssertionError(leader.id() + " did not stay leader and commit every write\n" + cluster);
+            throw new AssertionError(
+                    leader.id() + " did not stay leader and commit every write\n" + cluster);
         }
         cluster.checker().observe(new RaftTraceEvent.Converged(leader.appliedIndex()));
     }
 
     /**
- * Returns true if the removed nodes know of their removal. A node that knows no current voter cannot find out, and is skipped.
- */
+     * Returns true if the removed nodes know of their removal. A node that knows no current voter
+     * cannot find out, and is skipped.
+     */
     private boolean areRemovedNodesNotified() {
         return cluster.nodes().stream()
                 .filter(node -> !admin.desired().contains(node.id()))
-                .filter(node -> admin.desired().stream().anyMatch(id -> node.membership().isVoter(id)))
-                .allMatch(node -> node.exclusionReason().isPresent() || !considersItselfMember(node));
+                .filter(node ->
+                        admin.desired().stream().anyMatch(id -> node.membership().isVoter(id)))
+                .allMatch(
+                        node -> node.exclusionReason().isPresent() || !considersItselfMember(node));
     }
 
     private static boolean considersItselfMember(SimulatedRaftNode node) {
@@ -120,7 +127,8 @@ final class RaftSimulation {
 
     private void assertWithin(Duration timeout, String description, BooleanSupplier condition) {
         if (!cluster.runUntil(condition, timeout)) {
-            throw new AssertionError("expected within " + timeout + ": " + description + "\n" + cluster);
+            throw new AssertionError(
+                    "expected within " + timeout + ": " + description + "\n" + cluster);
         }
     }
 }

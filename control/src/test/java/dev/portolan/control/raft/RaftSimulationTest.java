@@ -16,7 +16,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Runs the Raft simulation with as many seeds as fit in a time budget. A failure prints its seed and a trace. {@code -Dportolan.seed=N} replays one seed, and {@code -Dportolan.seeds=N} runs seeds 1 to N.
+ * Runs the Raft simulation with as many seeds as fit in a time budget. A failure prints its seed
+ * and a trace. {@code -Dportolan.seed=N} replays one seed, and {@code -Dportolan.seeds=N} runs
+ * seeds 1 to N.
  */
 class RaftSimulationTest {
     private static final Duration TIME_BUDGET = Duration.ofSeconds(15);

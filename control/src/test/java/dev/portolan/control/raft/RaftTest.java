@@ -15,9 +15,7 @@ import java.util.function.BooleanSupplier;
  * Scenario tests on small clusters in virtual time, with all Raft invariants checked throughout.
  */
 class RaftTest {
-    /**
- * The longest time an election takes, plus a margin.
- */
+    /** The longest time an election takes, plus a margin. */
     private static final Duration MAX_ELECTION_TIME = Duration.ofMillis(2_200);
 
     private static final Duration SHORT_WAIT = Duration.ofMillis(100);
@@ -82,7 +80,9 @@ class RaftTest {
         assertThat(cluster.leader()).isEmpty();
         leader.start();
         assertWithin(MAX_ELECTION_TIME, () -> cluster.leader().isPresent());
-        assertWithin(MAX_ELECTION_TIME, () -> wiped.exclusionReason().equals(Optional.of(Reason.DISK_MISMATCH)));
+        assertWithin(
+                MAX_ELECTION_TIME,
+                () -> wiped.exclusionReason().equals(Optional.of(Reason.DISK_MISMATCH)));
     }
 
     @Test
@@ -91,10 +91,13 @@ class RaftTest {
         SimulatedRaftNode wiped = followerOf(leader);
         write(100);
         wiped.loseDisk(RaftMembership.NONE);
-        leader.changeMembership(membership -> membership.with(RaftMember.learner(SimulatedRaftCluster.address(wiped.id()))));
+        leader.changeMembership(membership ->
+                membership.with(RaftMember.learner(SimulatedRaftCluster.address(wiped.id()))));
         assertWithin(
                 MAX_ELECTION_TIME,
-                () -> leader.membership().find(wiped.id()).orElseThrow().diskId() == wiped.diskId());
+                () ->
+                        leader.membership().find(wiped.id()).orElseThrow().diskId()
+                                == wiped.diskId());
         cluster.awaitStableLeader();
         assertThat(leader.membership().voters()).hasSize(3);
     }
@@ -151,12 +154,14 @@ class RaftTest {
         remove(removed.id().value(), leader);
         cluster.run(SHORT_WAIT);
         removed.start();
-        assertWithin(MAX_ELECTION_TIME, () -> removed.exclusionReason().equals(Optional.of(Reason.REMOVED)));
+        assertWithin(
+                MAX_ELECTION_TIME,
+                () -> removed.exclusionReason().equals(Optional.of(Reason.REMOVED)));
     }
 
     /**
- * Regression test: a peer with a stale membership used to exclude a re-added node repeatedly.
- */
+     * Regression test: a peer with a stale membership used to exclude a re-added node repeatedly.
+     */
     @Test
     void restartedRemovedNodeWaitsForLeaderInsteadOfCampaigning() {
         cluster = SimulatedRaftCluster.of(2);
@@ -208,11 +213,16 @@ class RaftTest {
         cluster.awaitStableLeader().read(1);
         assertWithin(
                 Duration.ofMillis(10),
-                () -> cluster.checker().observedTypes().contains(RaftTraceEvent.ReadCompleted.class));
+                () ->
+                        cluster.checker()
+                                .observedTypes()
+                                .contains(RaftTraceEvent.ReadCompleted.class));
     }
 
     private void assertWithin(Duration timeout, BooleanSupplier condition) {
-        assertThat(cluster.runUntil(condition, timeout)).as("within %s:%n%s", timeout, cluster).isTrue();
+        assertThat(cluster.runUntil(condition, timeout))
+                .as("within %s:%n%s", timeout, cluster)
+                .isTrue();
     }
 
     private void isolate(SimulatedRaftNode node) {
@@ -238,7 +248,8 @@ class RaftTest {
     private void join(String name, SimulatedRaftNode leader) {
         NodeName id = new NodeName(name);
         cluster.add(id, RaftMembership.NONE);
-        leader.changeMembership(membership -> membership.with(RaftMember.learner(SimulatedRaftCluster.address(id))));
+        leader.changeMembership(membership ->
+                membership.with(RaftMember.learner(SimulatedRaftCluster.address(id))));
     }
 
     private void remove(String name, SimulatedRaftNode leader) {

@@ -8,7 +8,8 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * A simulated administrator that moves the membership towards a desired set of nodes, one change at a time. It replaces nodes that lost their disk and never removes a node that the quorum needs.
+ * A simulated administrator that moves the membership towards a desired set of nodes, one change at
+ * a time. It replaces nodes that lost their disk and never removes a node that the quorum needs.
  */
 final class SimulatedRaftAdmin {
     private static final long MAX_INTERVAL_NANOS = 400_000_000;
@@ -37,8 +38,9 @@ final class SimulatedRaftAdmin {
     }
 
     /**
- * Returns true if the members are exactly the desired nodes, and all are voters with intact disks.
- */
+     * Returns true if the members are exactly the desired nodes, and all are voters with intact
+     * disks.
+     */
     boolean isConverged() {
         return cluster.leader()
                 .map(SimulatedRaftNode::membership)
@@ -48,7 +50,8 @@ final class SimulatedRaftAdmin {
                                         .allMatch(member ->
                                                 member.isVoter()
                                                         && desired.contains(member.id())
-                                                        && cluster.diskLossBudget().isIntact(member)))
+                                                        && cluster.diskLossBudget()
+                                                                .isIntact(member)))
                 .isPresent();
     }
 
@@ -74,7 +77,8 @@ final class SimulatedRaftAdmin {
                 .filter(member -> !desired.contains(member.id()))
                 .findFirst()
                 .ifPresent(member ->
-                        leader.changeMembership(current -> ifQuorumIntact(current, current.without(member.id()))));
+                        leader.changeMembership(
+                                current -> ifQuorumIntact(current, current.without(member.id()))));
     }
 
     private void replace(SimulatedRaftNode leader, RaftMember lost) {

@@ -17,11 +17,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * A deterministic Raft cluster whose nodes and network run on one thread in virtual time.
- */
+/** A deterministic Raft cluster whose nodes and network run on one thread in virtual time. */
 final class SimulatedRaftCluster {
-    private static final RaftTiming TIMING = new RaftTiming(Duration.ofSeconds(1), Duration.ofMillis(200));
+    private static final RaftTiming TIMING =
+            new RaftTiming(Duration.ofSeconds(1), Duration.ofMillis(200));
     private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(10);
 
     private final RaftDriverBug bug;
@@ -34,9 +33,7 @@ final class SimulatedRaftCluster {
     private long lastDiskId;
     private long maxSyncNanos = 2_000_000;
 
-    /**
- * Starts the initial members of a new cluster, named a, b, c and so on.
- */
+    /** Starts the initial members of a new cluster, named a, b, c and so on. */
     SimulatedRaftCluster(long seed, int size, RaftDriverBug bug) {
         this.bug = bug;
         this.random = new Random(seed);
@@ -44,7 +41,8 @@ final class SimulatedRaftCluster {
         this.network = new SimulatedRaftNetwork(time, random, new Dispatcher());
         List<NodeName> names =
                 Stream.of("a", "b", "c", "d", "e").limit(size).map(NodeName::new).toList();
-        RaftMembership initialMembership = RaftMembership.initial(names.stream().map(SimulatedRaftCluster::address).toList());
+        RaftMembership initialMembership =
+                RaftMembership.initial(names.stream().map(SimulatedRaftCluster::address).toList());
         names.forEach(name -> add(name, initialMembership));
     }
 
@@ -63,9 +61,7 @@ final class SimulatedRaftCluster {
         return node;
     }
 
-    /**
- * Returns the node, or null if there is none with that name.
- */
+    /** Returns the node, or null if there is none with that name. */
     SimulatedRaftNode node(NodeName id) {
         return nodes.get(id);
     }
@@ -78,30 +74,33 @@ final class SimulatedRaftCluster {
         return new DiskLossBudget(nodes(), this::node);
     }
 
-    /**
- * Returns the established leader with the highest term.
- */
+    /** Returns the established leader with the highest term. */
     Optional<SimulatedRaftNode> leader() {
         return nodes.values().stream()
                 .filter(SimulatedRaftNode::isEstablishedLeader)
                 .max(Comparator.comparingLong(SimulatedRaftNode::term));
     }
 
-    /**
- * Returns the nodes in the leader's membership.
- */
+    /** Returns the nodes in the leader's membership. */
     List<SimulatedRaftNode> members() {
-        return leader().map(SimulatedRaftNode::membership).orElse(RaftMembership.NONE).all().stream()
+        return leader()
+                .map(SimulatedRaftNode::membership)
+                .orElse(RaftMembership.NONE)
+                .all()
+                .stream()
                 .map(member -> node(member.id()))
                 .toList();
     }
 
     /**
- * Runs until all members follow one leader and have applied its whole log, and returns that leader.
- */
+     * Runs until all members follow one leader and have applied its whole log, and returns that
+     * leader.
+     */
     SimulatedRaftNode awaitStableLeader() {
-        if (!runUntil(() -> leader().filter(this::isFollowedByAll).isPresent(), CONVERGENCE_TIMEOUT)) {
-            throw new AssertionError("the cluster did not converge within " + CONVERGENCE_TIMEOUT + ":\n" + this);
+        if (!runUntil(
+                () -> leader().filter(this::isFollowedByAll).isPresent(), CONVERGENCE_TIMEOUT)) {
+            throw new AssertionError(
+                    "the cluster did not converge within " + CONVERGENCE_TIMEOUT + ":\n" + this);
         }
         return leader().orElseThrow();
     }
@@ -117,9 +116,7 @@ final class SimulatedRaftCluster {
         runUntil(() -> false, duration);
     }
 
-    /**
- * Runs until the condition holds. Returns false if the time limit passes first.
- */
+    /** Runs until the condition holds. Returns false if the time limit passes first. */
     boolean runUntil(BooleanSupplier condition, Duration limit) {
         return time.runUntil(condition, limit.toNanos());
     }
@@ -158,9 +155,7 @@ final class SimulatedRaftCluster {
         return ++lastDiskId;
     }
 
-    /**
- * Returns a random duration for one fsync.
- */
+    /** Returns a random duration for one fsync. */
     long randomSyncNanos() {
         return random.nextLong(maxSyncNanos);
     }

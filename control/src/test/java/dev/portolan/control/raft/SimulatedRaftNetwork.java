@@ -14,45 +14,42 @@ import java.util.random.RandomGenerator;
  * A simulated network that can delay, drop, duplicate and reorder Raft messages, and block links.
  */
 final class SimulatedRaftNetwork {
-    /**
- * The callback for delivered messages.
- */
+    /** The callback for delivered messages. */
     interface Receiver {
         void receive(NodeName to, NodeName from, RaftMessage message);
 
-        /**
- * Reports that part of a large message has arrived.
- */
+        /** Reports that part of a large message has arrived. */
         void onPartialMessage(NodeName to, NodeName from);
     }
 
     /**
- * The behavior of all links.
- * @param maxDelayNanos the upper bound of the random delay
- * @param lossRate the fraction of messages dropped
- * @param duplicationRate the fraction delivered twice
- * @param reorderRate the fraction that may be reordered, as happens across a reconnect
- * @param transferNanos the time for which a message with entries occupies the link, or 0 for unlimited bandwidth
- */
-    record Quality(long maxDelayNanos, double lossRate, double duplicationRate, double reorderRate, long transferNanos) {
+     * The behavior of all links.
+     *
+     * @param maxDelayNanos the upper bound of the random delay
+     * @param lossRate the fraction of messages dropped
+     * @param duplicationRate the fraction delivered twice
+     * @param reorderRate the fraction that may be reordered, as happens across a reconnect
+     * @param transferNanos the time for which a message with entries occupies the link, or 0 for
+     *     unlimited bandwidth
+     */
+    record Quality(
+            long maxDelayNanos,
+            double lossRate,
+            double duplicationRate,
+            double reorderRate,
+            long transferNanos) {
         static final Quality GOOD = new Quality(1_000_000, 0, 0, 0, 0);
 
-        /**
- * Returns a lossless link on which only messages with entries are slow.
- */
+        /** Returns a lossless link on which only messages with entries are slow. */
         static Quality lowBandwidth(long transferNanos) {
             return new Quality(1_000_000, 0, 0, 0, transferNanos);
         }
     }
 
-    /**
- * The interval between progress reports while a large message is arriving.
- */
+    /** The interval between progress reports while a large message is arriving. */
     private static final long PROGRESS_INTERVAL_NANOS = 50_000_000;
 
-    /**
- * The number of large messages that can queue on a slow link. Further ones are dropped.
- */
+    /** The number of large messages that can queue on a slow link. Further ones are dropped. */
     private static final int MAX_QUEUED_MESSAGES = 4;
 
     private record Link(NodeName from, NodeName to) {}
@@ -85,16 +82,12 @@ final class SimulatedRaftNetwork {
         quality = next;
     }
 
-    /**
- * Blocks a link in one direction only.
- */
+    /** Blocks a link in one direction only. */
     void block(NodeName from, NodeName to) {
         blocked.add(new Link(from, to));
     }
 
-    /**
- * Blocks both directions between a node and each of the others.
- */
+    /** Blocks both directions between a node and each of the others. */
     void isolate(NodeName node, Collection<NodeName> others) {
         others.forEach(other -> {
             block(node, other);
@@ -116,8 +109,11 @@ final class SimulatedRaftNetwork {
                 return;
             }
             arrivalTime = transferStart + quality.transferNanos;
-            for (long progressTime = transferStart + PROGRESS_INTERVAL_NANOS; progressTime < arrivalTime; progressTime += PROGRESS_INTERVAL_NANOS) {
-                scheduleDelivery(progressTime, link, () -> receiver.onPartialMessage(link.to, link.from));
+            for (long progressTime = transferStart + PROGRESS_INTERVAL_NANOS;
+                    progressTime < arrivalTime;
+                    progressTime += PROGRESS_INTERVAL_NANOS) {
+                scheduleDelivery(
+                        progressTime, link, () -> receiver.onPartialMessage(link.to, link.from));
             }
         }
         if (!chance(quality.reorderRate)) {

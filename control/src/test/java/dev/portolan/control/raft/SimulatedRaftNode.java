@@ -11,12 +11,11 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A simulated node that drives {@link Raft} as the production loop does, but in virtual time. It can pause, crash and lose its disk.
+ * A simulated node that drives {@link Raft} as the production loop does, but in virtual time. It
+ * can pause, crash and lose its disk.
  */
 final class SimulatedRaftNode {
-    /**
- * More consecutive immediate wakeups without work than this count as a busy loop.
- */
+    /** More consecutive immediate wakeups without work than this count as a busy loop. */
     private static final int MAX_IDLE_WAKEUPS = 100;
 
     private final NodeName id;
@@ -35,9 +34,7 @@ final class SimulatedRaftNode {
     private long startedAt;
     private long pausedUntil;
 
-    /**
- * Incremented on each start and crash, which cancels all actions scheduled earlier.
- */
+    /** Incremented on each start and crash, which cancels all actions scheduled earlier. */
     private int incarnation;
 
     private int timerGeneration;
@@ -50,9 +47,10 @@ final class SimulatedRaftNode {
     private long reportedCommitIndex;
 
     /**
- * Creates a stopped node with an empty disk.
- * @param initialMembership the membership from the node's settings
- */
+     * Creates a stopped node with an empty disk.
+     *
+     * @param initialMembership the membership from the node's settings
+     */
     SimulatedRaftNode(NodeName id, RaftMembership initialMembership, SimulatedRaftCluster cluster) {
         this.id = id;
         this.cluster = cluster;
@@ -95,17 +93,13 @@ final class SimulatedRaftNode {
         return stateMachine.appliedIndex();
     }
 
-    /**
- * Returns the node's latest membership or, while it is down, the last one it had.
- */
+    /** Returns the node's latest membership or, while it is down, the last one it had. */
     RaftMembership membership() {
         raft.ifPresent(running -> membership = running.status(clock()).membership());
         return membership;
     }
 
-    /**
- * Returns the leader known to this node, which may be itself.
- */
+    /** Returns the leader known to this node, which may be itself. */
     Optional<SimulatedRaftNode> leader() {
         return raft.flatMap(running -> running.status(clock()).leader()).map(cluster::node);
     }
@@ -114,9 +108,7 @@ final class SimulatedRaftNode {
         return leader().filter(leader -> leader == this).isPresent();
     }
 
-    /**
- * Returns true if this node is the leader and has committed an entry in its term.
- */
+    /** Returns true if this node is the leader and has committed an entry in its term. */
     boolean isEstablishedLeader() {
         return raft.filter(Raft::isEstablishedLeader).isPresent();
     }
@@ -169,8 +161,8 @@ final class SimulatedRaftNode {
     }
 
     /**
- * Restarts the node under the same name, with an empty disk and the given initial membership.
- */
+     * Restarts the node under the same name, with an empty disk and the given initial membership.
+     */
     void loseDisk(RaftMembership next) {
         if (isUp()) {
             crash();
@@ -178,14 +170,13 @@ final class SimulatedRaftNode {
         initialMembership = next;
         membership = next;
         hasLostDisk = true;
-        long diskId = cluster.hasBug(RaftDriverBug.REUSES_DISK_ID) ? disk.id() : cluster.newDiskId();
+        long diskId =
+                cluster.hasBug(RaftDriverBug.REUSES_DISK_ID) ? disk.id() : cluster.newDiskId();
         disk = SimulatedDisk.empty(id, diskId, cluster.checker());
         start();
     }
 
-    /**
- * Freezes the node, like a long GC pause.
- */
+    /** Freezes the node, like a long GC pause. */
     void pause(long nanos) {
         pausedUntil = time.now() + nanos;
     }
@@ -251,14 +242,17 @@ final class SimulatedRaftNode {
             return;
         }
         Raft running = raft.orElseThrow();
-        responder.ifPresent(current -> running.onHeartbeatAnswered(current.leader(), current.term(), lastHeartbeatAt));
+        responder.ifPresent(current ->
+                running.onHeartbeatAnswered(current.leader(), current.term(), lastHeartbeatAt));
         boolean isIdle = inputs.isEmpty();
         while (!inputs.isEmpty()) {
             inputs.remove().accept(running);
         }
         wasExcluded = exclusionReason().isPresent();
         ReadyMessages ready = running.tick(clock());
-        responder = responder.filter(current -> current.hasSameLeaderAndTerm(running.heartbeatResponder()));
+        responder =
+                responder.filter(
+                        current -> current.hasSameLeaderAndTerm(running.heartbeatResponder()));
         reportProgress(running);
         send(ready.immediate());
         if (disk.log().isSynced()) {
@@ -318,7 +312,9 @@ final class SimulatedRaftNode {
             report(new RaftTraceEvent.BecameLeader(id, lastLeaderTerm, disk.log()));
         }
         for (; reportedCommitIndex < running.commitIndex(); reportedCommitIndex++) {
-            report(new RaftTraceEvent.Committed(id, term(), disk.log().entry(reportedCommitIndex + 1)));
+            report(
+                    new RaftTraceEvent.Committed(
+                            id, term(), disk.log().entry(reportedCommitIndex + 1)));
         }
     }
 

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The pending client requests of one simulated node. Their results are reported to the invariant checker.
+ * The pending client requests of one simulated node. Their results are reported to the invariant
+ * checker.
  */
 final class SimulatedRequests {
     private final SimulatedRaftCluster cluster;
@@ -39,9 +40,7 @@ final class SimulatedRequests {
                 });
     }
 
-    /**
- * Acknowledges a proposal, unless a later leader has replaced its entry.
- */
+    /** Acknowledges a proposal, unless a later leader has replaced its entry. */
     void onApplied(LogEntry entry) {
         if (entry.position().equals(proposals.remove(entry.index()))) {
             cluster.checker().observe(new RaftTraceEvent.Acknowledged(entry.position()));
@@ -49,15 +48,18 @@ final class SimulatedRequests {
     }
 
     /**
- * Completes the confirmed reads, and passes each read index to all nodes, as follower reads could.
- */
+     * Completes the confirmed reads, and passes each read index to all nodes, as follower reads
+     * could.
+     */
     void completeReads(Raft raft, long term) {
         reads.removeIf(read -> {
             boolean isConfirmed =
-                    raft.isReadConfirmed(read.readState) || cluster.hasBug(RaftDriverBug.SKIPS_READ_QUORUM);
+                    raft.isReadConfirmed(read.readState)
+                            || cluster.hasBug(RaftDriverBug.SKIPS_READ_QUORUM);
             if (isConfirmed) {
                 LogPosition committed = read.readState.commitPosition();
-                cluster.checker().observe(new RaftTraceEvent.ReadCompleted(read.readId, committed.index()));
+                cluster.checker()
+                        .observe(new RaftTraceEvent.ReadCompleted(read.readId, committed.index()));
                 cluster.nodes().forEach(node -> node.commitTo(committed));
             }
             return isConfirmed || read.readState.term() != term;

@@ -3,14 +3,14 @@ package dev.portolan.control.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.control.log.LogIndex;
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.CommandCodec;
+import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RandomCommands;
-import dev.portolan.control.state.CommandRequest;
 import dev.portolan.control.state.RequestId;
 import dev.portolan.control.state.SnapshotCodec;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.model.control.Term;
 
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tests that the state machine is deterministic across JVMs with different time zones, locales, encodings and identity hash codes.
+ * Tests that the state machine is deterministic across JVMs with different time zones, locales,
+ * encodings and identity hash codes.
  */
 class CrossJvmDeterminismIT {
     private static final int COMMANDS = 600;
@@ -65,7 +66,8 @@ class CrossJvmDeterminismIT {
                         case SNAPSHOT_INDEX + 51 -> new StoreCommand.OpenSession("node");
                         default -> RandomCommands.next(state, random);
                     };
-            CommandRequest request = new CommandRequest(new RequestId("client-" + i % 3, i), command);
+            CommandRequest request =
+                    new CommandRequest(new RequestId("client-" + i % 3, i), command);
             commands.add(CommandCodec.encode(request));
             state = state.apply(new Term(1), request).next();
         }
@@ -106,6 +108,7 @@ class CrossJvmDeterminismIT {
     }
 
     private byte[] finalSnapshotBytes(String name) throws IOException {
-        return Files.readAllBytes(directory.resolve(name).resolve("state-" + COMMANDS + ".snapshot"));
+        return Files.readAllBytes(
+                directory.resolve(name).resolve("state-" + COMMANDS + ".snapshot"));
     }
 }

@@ -15,18 +15,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A replica that runs in its own JVM for {@link CrossJvmDeterminismIT}. Loads the newest snapshot in a directory, if any, applies the remaining commands from a file, and writes a final snapshot.
+ * A replica that runs in its own JVM for {@link CrossJvmDeterminismIT}. Loads the newest snapshot
+ * in a directory, if any, applies the remaining commands from a file, and writes a final snapshot.
  */
 final class ReplicaProcess {
     private ReplicaProcess() {}
 
     /**
- * @param arguments the snapshot directory and the command file
- */
+     * @param arguments the snapshot directory and the command file
+     */
     public static void main(String[] arguments) throws IOException {
         SnapshotDirectory files = SnapshotDirectory.open(Path.of(arguments[0]));
         List<byte[]> commands = readCommands(Path.of(arguments[1]));
-        LogIndex snapshotIndex = files.indexes().isEmpty() ? LogIndex.NONE : files.indexes().getLast();
+        LogIndex snapshotIndex =
+                files.indexes().isEmpty() ? LogIndex.NONE : files.indexes().getLast();
         FederationState state =
                 snapshotIndex.equals(LogIndex.NONE)
                         ? FederationState.empty()
@@ -35,7 +37,8 @@ final class ReplicaProcess {
             state = state.apply(new Term(1), CommandCodec.decode(command)).next();
         }
         FederationState finalState = state;
-        files.write(new LogIndex(commands.size()), target -> SnapshotCodec.write(finalState, target));
+        files.write(
+                new LogIndex(commands.size()), target -> SnapshotCodec.write(finalState, target));
     }
 
     static void writeCommands(Path file, List<byte[]> commands) throws IOException {

@@ -81,10 +81,12 @@ class SnapshotDirectoryTest {
                     .as("bit %d", bit)
                     .isInstanceOf(SnapshotException.class)
                     .hasMessageContaining("memory/state-5.snapshot")
-                    .hasMessageContaining(inChunk ? "chunk " + offset / framedChunkBytes + " of 3" : "");
+                    .hasMessageContaining(
+                            inChunk ? "chunk " + offset / framedChunkBytes + " of 3" : "");
             disk.flipBit("state-5.snapshot", bit);
         }
-        assertThat(files.read(INDEX_5, SnapshotDirectoryTest::readAll)).hasSize(2 * CHUNK_BYTES + 3);
+        assertThat(files.read(INDEX_5, SnapshotDirectoryTest::readAll))
+                .hasSize(2 * CHUNK_BYTES + 3);
     }
 
     @Test
@@ -117,7 +119,9 @@ class SnapshotDirectoryTest {
     void readsAndWritesTheGoldenFileOfFormat1() throws IOException {
         writeRawFile(golden());
 
-        assertThat(new SnapshotDirectory(disk, CHUNK_BYTES).read(INDEX_5, SnapshotDirectoryTest::readAll))
+        assertThat(
+                        new SnapshotDirectory(disk, CHUNK_BYTES)
+                                .read(INDEX_5, SnapshotDirectoryTest::readAll))
                 .isEqualTo(randomBytes(40));
         MemoryDisk other = new MemoryDisk();
         write(new SnapshotDirectory(other, CHUNK_BYTES), INDEX_5, randomBytes(40));
@@ -132,13 +136,18 @@ class SnapshotDirectoryTest {
         byte[] newer = randomBytes(70);
         MemoryDisk dryRunDisk = new MemoryDisk();
         writeBoth(dryRunDisk, older, newer, Integer.MAX_VALUE);
-        for (int crashStep = stepsToWrite(older); crashStep <= dryRunDisk.operationCount(); crashStep++) {
+        for (int crashStep = stepsToWrite(older);
+                crashStep <= dryRunDisk.operationCount();
+                crashStep++) {
             MemoryDisk crashingDisk = new MemoryDisk();
             writeBoth(crashingDisk, older, newer, crashStep);
-            SnapshotDirectory restarted = new SnapshotDirectory(crashingDisk.afterPowerLoss(random), CHUNK_BYTES);
+            SnapshotDirectory restarted =
+                    new SnapshotDirectory(crashingDisk.afterPowerLoss(random), CHUNK_BYTES);
             Optional<SnapshotManifest> newest = restarted.newestManifest(INDEX_5);
 
-            assertThat(newest).as("seed %d, power failure after step %d", seed, crashStep).isPresent();
+            assertThat(newest)
+                    .as("seed %d, power failure after step %d", seed, crashStep)
+                    .isPresent();
             for (LogIndex index : restarted.indexes()) {
                 assertThat(restarted.read(index, SnapshotDirectoryTest::readAll))
                         .as("seed %d, power failure after step %d", seed, crashStep)

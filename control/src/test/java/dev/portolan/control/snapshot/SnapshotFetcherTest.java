@@ -10,9 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.HexFormat;
 
-/**
- * Tests snapshot downloads between two in-memory disks, using the real wire format.
- */
+/** Tests snapshot downloads between two in-memory disks, using the real wire format. */
 class SnapshotFetcherTest {
     private static final LogIndex INDEX_5 = new LogIndex(5);
     private static final byte[] CONTENT = SnapshotDirectoryTest.randomBytes(100);
@@ -28,8 +26,10 @@ class SnapshotFetcherTest {
     void fetchedFileIsIdenticalToOriginal() {
         SnapshotDirectoryTest.write(remoteFiles, INDEX_5, CONTENT);
 
-        assertThat(new SnapshotFetcher(localFiles).fetch(new LogIndex(3), remote)).contains(INDEX_5);
-        assertThat(localDisk.content("state-5.snapshot")).isEqualTo(remoteDisk.content("state-5.snapshot"));
+        assertThat(new SnapshotFetcher(localFiles).fetch(new LogIndex(3), remote))
+                .contains(INDEX_5);
+        assertThat(localDisk.content("state-5.snapshot"))
+                .isEqualTo(remoteDisk.content("state-5.snapshot"));
         assertThat(localFiles.read(INDEX_5, SnapshotDirectoryTest::readAll)).isEqualTo(CONTENT);
     }
 
@@ -86,7 +86,8 @@ class SnapshotFetcherTest {
 
     @Test
     void wireFormatIsStableAndRejectsUnknownVersions() {
-        assertThat(hex(new SnapshotMessages.ManifestRequest(INDEX_5))).isEqualTo("01010000000000000005");
+        assertThat(hex(new SnapshotMessages.ManifestRequest(INDEX_5)))
+                .isEqualTo("01010000000000000005");
         assertThat(hex(new SnapshotMessages.ChunkRequest(INDEX_5, 7)))
                 .isEqualTo("0102000000000000000500000007");
         assertThat(hex(new SnapshotMessages.NotFoundResponse())).isEqualTo("0104");

@@ -14,9 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Tests that streams and arrays decode alike, including values that cross the buffer boundary.
- */
+/** Tests that streams and arrays decode alike, including values that cross the buffer boundary. */
 class BinaryReaderTest {
     private static final List<Integer> LENGTHS =
             List.of(0, 1, 70_000, 65_535, 3, 65_536, 200_000, 9);
@@ -43,7 +41,9 @@ class BinaryReaderTest {
 
             assertThatThrownBy(() -> assertReadsSample(new BinaryReader(truncated)))
                     .isInstanceOf(StateFormatException.class);
-            assertThatThrownBy(() -> assertReadsSample(new BinaryReader(new ByteArrayInputStream(truncated))))
+            assertThatThrownBy(() ->
+                            assertReadsSample(
+                                    new BinaryReader(new ByteArrayInputStream(truncated))))
                     .isInstanceOf(StateFormatException.class)
                     .hasMessage("unexpected end of data at byte " + length);
         }

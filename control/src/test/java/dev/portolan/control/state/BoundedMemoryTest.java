@@ -16,8 +16,9 @@ import java.util.Optional;
 
 final class BoundedMemoryTest {
     /**
- * A document whose escaped JSON takes a million bytes, six times the estimate of {@link Document#weight}.
- */
+     * A document whose escaped JSON takes a million bytes, six times the estimate of {@link
+     * Document#weight}.
+     */
     private static final Document ESCAPED =
             Document.packed(
                     Document.empty()
@@ -31,7 +32,9 @@ final class BoundedMemoryTest {
                 FederationState.empty(RetentionLimits.INITIAL.withHistoryBytes(4 << 20))
                         .apply(new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST))
                         .next()
-                        .apply(new StoreCommand.RaiseLevel(new FeatureLevel(level), List.of("node")))
+                        .apply(
+                                new StoreCommand.RaiseLevel(
+                                        new FeatureLevel(level), List.of("node")))
                         .next()
                         .apply(new StoreCommand.OpenSession("node"))
                         .next();

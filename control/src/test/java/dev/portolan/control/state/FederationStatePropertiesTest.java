@@ -27,7 +27,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Property tests with seeded random commands, on replicas that lag, restore snapshots and receive duplicate requests.
+ * Property tests with seeded random commands, on replicas that lag, restore snapshots and receive
+ * duplicate requests.
  */
 class FederationStatePropertiesTest {
     private static final int HISTORY_LIMIT = 40;
@@ -70,7 +71,8 @@ class FederationStatePropertiesTest {
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
     void commitsNeverExceedClusterCapacity(long seed) {
         Random random = new Random(seed);
-        FederationState state = FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT));
+        FederationState state =
+                FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT));
         for (int i = 0; i < COMMANDS; i++) {
             state = state.apply(RandomCommands.next(state, random)).next();
 
@@ -90,20 +92,24 @@ class FederationStatePropertiesTest {
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
     void historyReconstructsEveryRetainedRevision(long seed) {
         Random random = new Random(seed);
-        FederationState state = FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT));
+        FederationState state =
+                FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT));
         Map<Revision, List<StoredObject>> listsByRevision = new TreeMap<>();
         for (int i = 0; i < COMMANDS; i++) {
             StateTransition transition = state.apply(RandomCommands.next(state, random));
             assertThat(transition.next().revision().value())
                     .isEqualTo(state.revision().value() + transition.events().size());
             state = transition.next();
-            listsByRevision.put(state.revision(), state.list(ResourceType.CONFIG_MAPS, Namespace.NONE));
+            listsByRevision.put(
+                    state.revision(), state.list(ResourceType.CONFIG_MAPS, Namespace.NONE));
         }
         for (Map.Entry<Revision, List<StoredObject>> expectedList : listsByRevision.entrySet()) {
             Optional<List<StoredObject>> actual =
                     state.listAt(ResourceType.CONFIG_MAPS, Namespace.NONE, expectedList.getKey());
-            assertThat(actual.isPresent()).isEqualTo(expectedList.getKey().compareTo(state.compactedRevision()) >= 0);
-            actual.ifPresent(list -> assertThat(list).as("seed %d", seed).isEqualTo(expectedList.getValue()));
+            assertThat(actual.isPresent())
+                    .isEqualTo(expectedList.getKey().compareTo(state.compactedRevision()) >= 0);
+            actual.ifPresent(list ->
+                    assertThat(list).as("seed %d", seed).isEqualTo(expectedList.getValue()));
         }
         assertThat(state.changesAfter(state.compactedRevision()).orElseThrow())
                 .extracting(WatchEvent::revision)

@@ -90,10 +90,13 @@ class PersistentSortedMapTest {
 
     @Test
     void bulkLoadRejectsKeysThatAreNotAscending() {
-        assertThat(PersistentSortedMap.ofAscending(List.<Map.Entry<Integer, Integer>>of()).isEmpty())
+        assertThat(
+                        PersistentSortedMap.ofAscending(List.<Map.Entry<Integer, Integer>>of())
+                                .isEmpty())
                 .isTrue();
-        assertThatThrownBy(
-                        () -> PersistentSortedMap.ofAscending(List.of(Map.entry(1, "a"), Map.entry(1, "b"))))
+        assertThatThrownBy(() ->
+                        PersistentSortedMap.ofAscending(
+                                List.of(Map.entry(1, "a"), Map.entry(1, "b"))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageEndingWith("1 follows 1");
     }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
 import dev.portolan.model.placement.PlanCommitter.Commit;
 import dev.portolan.model.placement.PlanCommitter.Committed;
 import dev.portolan.model.placement.PlanCommitter.Outcome;
 import dev.portolan.model.placement.PlanCommitter.Refused;
-import dev.portolan.model.placement.PlanCommitter.CapacityShortage;
 import dev.portolan.model.placement.PlanCommitter.Stale;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests the validation of plans at commit. Cluster {@code fra} has 10 cores, 2 of them used by foreign pods. Each replica requests one core.
+ * Tests the validation of plans at commit. Cluster {@code fra} has 10 cores, 2 of them used by
+ * foreign pods. Each replica requests one core.
  */
 class PlanCommandHandlerTest {
-    private FederationState state = FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(1000));
+    private FederationState state =
+            FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(1000));
 
     @BeforeEach
     void createClusters() {
@@ -120,7 +122,8 @@ class PlanCommandHandlerTest {
 
         assertThat(commit("a", "fra=1"))
                 .isInstanceOfSatisfying(
-                        Stale.class, stale -> assertThat(stale.message()).contains("term 1 is over"));
+                        Stale.class,
+                        stale -> assertThat(stale.message()).contains("term 1 is over"));
     }
 
     @Test

@@ -7,9 +7,9 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlanCommitter.Commit;
 import dev.portolan.model.placement.PlanCommitter.Committed;
-import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
 import dev.portolan.model.placement.PlanCommitter.Outcome;
 import dev.portolan.model.placement.PlanCommitter.OverQuota;
+import dev.portolan.model.placement.PlanCommitter.QuotaViolation;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -30,13 +30,15 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Tests quota enforcement at commit, on clusters with ample capacity. Each replica requests one core.
+ * Tests quota enforcement at commit, on clusters with ample capacity. Each replica requests one
+ * core.
  */
 class QuotaLedgerTest {
     private static final List<String> CLUSTERS = List.of("fra", "nyc", "sin");
     private static final int SCHEDULERS = 6;
     private static final int COMMITS = 100;
-    private FederationState state = FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(1000));
+    private FederationState state =
+            FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(1000));
 
     @BeforeEach
     void createClusters() {
@@ -116,7 +118,8 @@ class QuotaLedgerTest {
                         OverQuota.class,
                         overQuota ->
                                 assertThat(overQuota.violations())
-                                        .extracting(quotaViolation -> quotaViolation.limit().cluster())
+                                        .extracting(
+                                                quotaViolation -> quotaViolation.limit().cluster())
                                         .containsExactly(
                                                 Optional.of(new ClusterName("fra")),
                                                 Optional.of(new ClusterName("nyc"))));
@@ -168,12 +171,14 @@ class QuotaLedgerTest {
                 "\"hard\": {\"cpu\": \"5\"}, \"perCluster\": [{\"hard\": {\"pods\": \"4\"}}]");
         commit("a", "fra=4");
         StoreCommand.CommitPlan plan = plan(state, "b", "fra=2");
-        StoreResult.SessionOpened opened = (StoreResult.SessionOpened) apply(new StoreCommand.OpenSession("node-1"));
+        StoreResult.SessionOpened opened =
+                (StoreResult.SessionOpened) apply(new StoreCommand.OpenSession("node-1"));
         RequestId id = new RequestId(opened.client(), 1);
         StateTransition transition = state.apply(new CommandRequest(id, plan));
         assertThat(((StoreResult.PlanResult) transition.result()).outcome())
                 .isInstanceOfSatisfying(
-                        OverQuota.class, overQuota -> assertThat(overQuota.violations()).hasSize(2));
+                        OverQuota.class,
+                        overQuota -> assertThat(overQuota.violations()).hasSize(2));
 
         FederationState decoded = SnapshotCodec.decode(SnapshotCodec.encode(transition.next()));
 
@@ -182,8 +187,9 @@ class QuotaLedgerTest {
     }
 
     /**
- * Several schedulers plan on stale states while quotas change and Placements are created and deleted.
- */
+     * Several schedulers plan on stale states while quotas change and Placements are created and
+     * deleted.
+     */
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
     void manySchedulersNeverReserveMoreThanTheQuotas(long seed) {
@@ -210,7 +216,8 @@ class QuotaLedgerTest {
                 case 1 -> deletePlacement("w" + random.nextInt(5));
                 case 2, 3, 4 -> schedulerViews.set(scheduler, state);
                 default -> {
-                    StoreCommand.CommitPlan plan = randomPlan(schedulerViews.get(scheduler), random);
+                    StoreCommand.CommitPlan plan =
+                            randomPlan(schedulerViews.get(scheduler), random);
                     if (outcome(apply(plan)) instanceof Committed) {
                         committed++;
                     }
@@ -234,9 +241,7 @@ class QuotaLedgerTest {
         assertThat(committed).as("seed %d: committed plans", seed).isPositive();
     }
 
-    /**
- * Returns a plan that ignores quotas; the state machine must refuse it if it does not fit.
- */
+    /** Returns a plan that ignores quotas; the state machine must refuse it if it does not fit. */
     private static StoreCommand.CommitPlan randomPlan(FederationState view, Random random) {
         StringBuilder clusters = new StringBuilder();
         for (String cluster : CLUSTERS) {
@@ -250,9 +255,7 @@ class QuotaLedgerTest {
         return plan(view, "w" + random.nextInt(5), clusters.toString());
     }
 
-    /**
- * Recounts the replicas in the stored Placements, per cluster and in total (key "all").
- */
+    /** Recounts the replicas in the stored Placements, per cluster and in total (key "all"). */
     private Map<String, Integer> reserved() {
         Map<String, Integer> reserved = new TreeMap<>(Map.of("all", 0));
         for (StoredObject object : state.list(ResourceType.PLACEMENTS, StateFixtures.SHOP)) {
@@ -303,7 +306,8 @@ class QuotaLedgerTest {
         return outcome(apply(plan(state, name, clusters)));
     }
 
-    private static StoreCommand.CommitPlan plan(FederationState view, String name, String clusters) {
+    private static StoreCommand.CommitPlan plan(
+            FederationState view, String name, String clusters) {
         Commit commit = StateFixtures.commit(view, name, clusters, new Term(1));
         return new StoreCommand.CommitPlan(commit);
     }

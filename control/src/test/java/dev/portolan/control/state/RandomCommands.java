@@ -20,18 +20,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/**
- * Generates random transactions, plans, and lease and epoch commands over a small set of keys.
- */
+/** Generates random transactions, plans, and lease and epoch commands over a small set of keys. */
 public final class RandomCommands {
     public static final List<String> CLUSTERS = List.of("fra", "nyc", "sin");
     public static final int CORES = 12;
 
     private RandomCommands() {}
 
-    /**
- * Returns a random command. Reads the state only to choose preconditions that often hold.
- */
+    /** Returns a random command. Reads the state only to choose preconditions that often hold. */
     public static StoreCommand next(FederationState state, Random random) {
         return switch (random.nextInt(10)) {
             case 0 -> new StoreCommand.Transact(List.of(memberClusterWrite(state, random)));
@@ -41,7 +37,8 @@ public final class RandomCommands {
                             "h" + random.nextInt(2),
                             Duration.ofSeconds(1 + random.nextInt(5)),
                             Instant.ofEpochSecond(random.nextInt(20), random.nextInt(1000)));
-            case 2 -> new StoreCommand.ReleaseLease("l" + random.nextInt(2), "h" + random.nextInt(2));
+            case 2 ->
+                    new StoreCommand.ReleaseLease("l" + random.nextInt(2), "h" + random.nextInt(2));
             case 3 ->
                     new StoreCommand.RaiseEpoch(
                             new GroupName(StateFixtures.SHOP, "db", "g" + random.nextInt(2)),

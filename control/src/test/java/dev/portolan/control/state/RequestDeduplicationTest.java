@@ -23,7 +23,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Tests that a request is applied at most once, and is refused when the state machine can no longer tell whether it was applied.
+ * Tests that a request is applied at most once, and is refused when the state machine can no longer
+ * tell whether it was applied.
  */
 class RequestDeduplicationTest {
     private static final int STEPS = 300;
@@ -68,7 +69,8 @@ class RequestDeduplicationTest {
                     // A request skipped here may arrive later as a retry.
                     if (random.nextInt(4) > 0) {
                         StoreResult result = apply(request);
-                        assertThat(result instanceof StoreResult.RequestExpired).isEqualTo(!hasSession);
+                        assertThat(result instanceof StoreResult.RequestExpired)
+                                .isEqualTo(!hasSession);
                         firstResults.put(request.id(), result);
                     }
                 }
@@ -129,7 +131,8 @@ class RequestDeduplicationTest {
 
     @Test
     void openingSessionRequiresFeatureLevel() {
-        CommandRequest open = new CommandRequest(new RequestId("a", 1), new StoreCommand.OpenSession("a"));
+        CommandRequest open =
+                new CommandRequest(new RequestId("a", 1), new StoreCommand.OpenSession("a"));
 
         assertThat(FederationState.empty().apply(open).result())
                 .isEqualTo(new StoreResult.LevelTooLow(FeatureLevel.CLIENT_SESSIONS));
@@ -157,14 +160,17 @@ class RequestDeduplicationTest {
     private String openSession() {
         StateTransition transition =
                 state.apply(
-                        new CommandRequest(new RequestId("opening", 1), new StoreCommand.OpenSession("node")));
+                        new CommandRequest(
+                                new RequestId("opening", 1), new StoreCommand.OpenSession("node")));
         state = transition.next();
         return ((StoreResult.SessionOpened) transition.result()).client();
     }
 
     private void setLimits(int perClient, int clients) {
         state =
-                state.apply(new StoreCommand.Configure(RetentionLimits.INITIAL.withRequests(perClient, clients)))
+                state.apply(
+                                new StoreCommand.Configure(
+                                        RetentionLimits.INITIAL.withRequests(perClient, clients)))
                         .next();
     }
 

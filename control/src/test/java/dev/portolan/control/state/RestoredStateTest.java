@@ -47,7 +47,8 @@ class RestoredStateTest {
                 .containsExactlyElementsOf(
                         backup.grants().values().stream().map(Grant::restored).toList());
         assertThat(restored.leases().values()).isEqualTo(backup.leases().values());
-        assertThat(restored.ledger().totals().values()).isEqualTo(backup.ledger().totals().values());
+        assertThat(restored.ledger().totals().values())
+                .isEqualTo(backup.ledger().totals().values());
         assertThat(restored.limits()).isEqualTo(backup.limits());
         assertThat(restored.level()).isEqualTo(backup.level());
         byte[] encoded = SnapshotCodec.encode(restored);
@@ -64,12 +65,15 @@ class RestoredStateTest {
 
         assertThat(restored.revision().isAfter(lostState.revision())).isTrue();
         assertThat(restored.term()).isGreaterThan(lostState.term());
-        lostState.objects()
+        lostState
+                .objects()
                 .values()
                 .forEach(object ->
                         assertThat(restored.get(object.key()).map(StoredObject::revision))
                                 .isNotEqualTo(Optional.of(object.revision())));
-        assertThat(nextSessionName(restored)).isNotEqualTo(nextSessionName(lostState)).isNotEqualTo(nextSessionName(backup));
+        assertThat(nextSessionName(restored))
+                .isNotEqualTo(nextSessionName(lostState))
+                .isNotEqualTo(nextSessionName(backup));
     }
 
     @Test
@@ -77,7 +81,9 @@ class RestoredStateTest {
         FederationState backup = randomState(STEPS, new Random(1));
         FederationState restored = RestoredState.from(backup, Duration.ZERO);
 
-        for (long old = 0; old < restored.revision().value(); old += RestoredState.COUNTER_JUMP / 64) {
+        for (long old = 0;
+                old < restored.revision().value();
+                old += RestoredState.COUNTER_JUMP / 64) {
             Revision past = new Revision(old);
             assertThat(restored.changesAfter(past)).as("changes after %s", past).isEmpty();
             assertThat(restored.listAt(ResourceType.CONFIG_MAPS, Namespace.NONE, past))
@@ -110,7 +116,8 @@ class RestoredStateTest {
         StoredObject object = backup.objects().values().getFirst();
         Write write = Write.update(object.key(), Document.parse("{}"), object.revision());
         StateTransition transition =
-                RestoredState.from(backup, Duration.ZERO).apply(new StoreCommand.Transact(List.of(write)));
+                RestoredState.from(backup, Duration.ZERO)
+                        .apply(new StoreCommand.Transact(List.of(write)));
 
         assertThat(transition.result())
                 .isInstanceOfSatisfying(
@@ -177,7 +184,8 @@ class RestoredStateTest {
 
         assertThat(restoredGrant.epoch()).isEqualTo(grant.epoch());
         assertThat(restoredGrant.isRestored()).isTrue();
-        assertThat(RestoredState.from(restored, Duration.ZERO).grant(grant.group())).hasValue(restoredGrant);
+        assertThat(RestoredState.from(restored, Duration.ZERO).grant(grant.group()))
+                .hasValue(restoredGrant);
         assertThat(restored.get(volumeLease)).isEmpty();
         assertThat(restored.get(other)).isPresent();
         assertThat(next.grant(grant.group()).map(Grant::epoch)).hasValue(grant.epoch().next());
@@ -188,12 +196,11 @@ class RestoredStateTest {
         FederationState backup = randomState(10 * STEPS, new Random(1));
         Lease lease = backup.leases().values().getFirst();
 
-        assertThat(RestoredState.from(backup, Duration.ofDays(1)).lease(lease.name())).hasValue(lease);
+        assertThat(RestoredState.from(backup, Duration.ofDays(1)).lease(lease.name()))
+                .hasValue(lease);
     }
 
-    /**
- * Opens a session and returns the result as text, which includes the session name.
- */
+    /** Opens a session and returns the result as text, which includes the session name. */
     private static String nextSessionName(FederationState state) {
         FederationState withSessions =
                 state.apply(new StoreCommand.ReportLevel("node-1", FeatureLevel.NEWEST))
@@ -209,7 +216,8 @@ class RestoredStateTest {
         return applyRandomCommands(FederationState.empty().atTerm(new Term(3)), steps, random);
     }
 
-    private static FederationState applyRandomCommands(FederationState from, int steps, Random random) {
+    private static FederationState applyRandomCommands(
+            FederationState from, int steps, Random random) {
         FederationState state = from;
         for (int i = 0; i < steps; i++) {
             StoreCommand command =

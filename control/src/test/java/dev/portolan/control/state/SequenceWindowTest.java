@@ -16,9 +16,7 @@ import java.util.TreeMap;
 class SequenceWindowTest {
     private static final int STEPS = 400;
 
-    /**
- * Sequence numbers arrive out of order and with gaps, like those of concurrent requests.
- */
+    /** Sequence numbers arrive out of order and with gaps, like those of concurrent requests. */
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
     void matchesTreeMapAndPreservesOldVersions(long seed) {
@@ -61,8 +59,7 @@ class SequenceWindowTest {
     void rejectsUsedOrDroppedSequenceNumber() {
         SequenceWindow<String> window = SequenceWindow.<String>empty().with(1, "a").with(40, "b");
 
-        assertThatThrownBy(() -> window.with(1, "c"))
-                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> window.with(1, "c")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> window.dropUpTo(3).with(2, "c"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("sequence number 2 is in use or was dropped");

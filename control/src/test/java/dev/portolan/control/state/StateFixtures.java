@@ -13,7 +13,8 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * Builds MemberClusters, Placements and commits for tests. The shorthand {@code "fra=2,nyc=1"} means two replicas on fra and one on nyc.
+ * Builds MemberClusters, Placements and commits for tests. The shorthand {@code "fra=2,nyc=1"}
+ * means two replicas on fra and one on nyc.
  */
 final class StateFixtures {
     static final Namespace SHOP = Namespace.of("shop");

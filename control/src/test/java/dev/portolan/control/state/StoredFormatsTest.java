@@ -30,7 +30,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Compares the command and snapshot formats with golden files. Never change the file of a released format; add new files for a new format.
+ * Compares the command and snapshot formats with golden files. Never change the file of a released
+ * format; add new files for a new format.
  */
 class StoredFormatsTest {
     @Test
@@ -58,7 +59,8 @@ class StoredFormatsTest {
     void readsSnapshotOfFormat1() throws IOException {
         FederationState state = apply(requests());
         FederationState decoded =
-                SnapshotCodec.decode(HexFormat.of().parseHex(goldenLines("snapshot-1.hex").getFirst()));
+                SnapshotCodec.decode(
+                        HexFormat.of().parseHex(goldenLines("snapshot-1.hex").getFirst()));
 
         assertThat(hex(SnapshotCodec.encode(decoded))).isEqualTo(hex(SnapshotCodec.encode(state)));
         assertThat(decoded.level()).isEqualTo(FeatureLevel.FIRST);
@@ -158,8 +160,12 @@ class StoredFormatsTest {
                                 new Generation(5),
                                 "late",
                                 new Term(4))),
-                request(8, new StoreCommand.AcquireLease("writer", "a", Duration.ofSeconds(15), now)),
-                request(9, new StoreCommand.AcquireLease("writer", "b", Duration.ofSeconds(15), now)),
+                request(
+                        8,
+                        new StoreCommand.AcquireLease("writer", "a", Duration.ofSeconds(15), now)),
+                request(
+                        9,
+                        new StoreCommand.AcquireLease("writer", "b", Duration.ofSeconds(15), now)),
                 request(10, new StoreCommand.ReleaseLease("other", "b")),
                 request(
                         11,
@@ -193,14 +199,16 @@ class StoredFormatsTest {
     private static List<CommandRequest> laterRequests() {
         return List.of(
                 request(15, new StoreCommand.ReportLevel("node-1", FeatureLevel.CLIENT_SESSIONS)),
-                request(16, new StoreCommand.RaiseLevel(FeatureLevel.CLIENT_SESSIONS, List.of("node-1"))),
-                new CommandRequest(new RequestId("node-1/b", 1), new StoreCommand.OpenSession("node-1")),
+                request(
+                        16,
+                        new StoreCommand.RaiseLevel(
+                                FeatureLevel.CLIENT_SESSIONS, List.of("node-1"))),
+                new CommandRequest(
+                        new RequestId("node-1/b", 1), new StoreCommand.OpenSession("node-1")),
                 request(17, new StoreCommand.Configure(new RetentionLimits(100, 1 << 20, 12, 3))));
     }
 
-    /**
- * Returns a state whose last request planned two pods under a quota of one.
- */
+    /** Returns a state whose last request planned two pods under a quota of one. */
     private static FederationState stateWithQuotaRefusal() {
         List<CommandRequest> requests = new ArrayList<>(requests());
         requests.addAll(laterRequests());

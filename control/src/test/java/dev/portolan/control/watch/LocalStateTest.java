@@ -2,10 +2,10 @@ package dev.portolan.control.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.control.state.SnapshotCodec;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -30,7 +30,9 @@ class LocalStateTest {
     private static final int MAX_BACKLOG = 5;
     private final LocalState localState =
             new LocalState(
-                    FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT)), MAX_BACKLOG);
+                    FederationState.empty(
+                            RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT)),
+                    MAX_BACKLOG);
 
     @Test
     void endsAWatchThatFallsBehind() throws Exception {
@@ -49,7 +51,9 @@ class LocalStateTest {
     @Test
     void watchSurvivesSnapshotWhoseHistoryCoversTheGap() throws Exception {
         LocalState ahead =
-                new LocalState(FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT)));
+                new LocalState(
+                        FederationState.empty(
+                                RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT)));
         create(ahead, 1);
         SlowListener listener = new SlowListener();
         listener.resume.countDown();
@@ -63,7 +67,9 @@ class LocalStateTest {
     @Test
     void watchExpiresWhenSnapshotHistoryLeavesAGap() throws Exception {
         LocalState ahead =
-                new LocalState(FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT)));
+                new LocalState(
+                        FederationState.empty(
+                                RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT)));
         for (int i = 0; i < HISTORY_LIMIT + 2; i++) {
             create(ahead, i);
         }
@@ -81,13 +87,12 @@ class LocalStateTest {
     private static void create(LocalState target, int number) {
         ResourceKey key =
                 new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of("a"), "c" + number);
-        StoreCommand command = new StoreCommand.Transact(List.of(Write.create(key, Document.empty())));
+        StoreCommand command =
+                new StoreCommand.Transact(List.of(Write.create(key, Document.empty())));
         target.advance(state -> state.apply(command));
     }
 
-    /**
- * A listener that blocks in its first callback until it is resumed.
- */
+    /** A listener that blocks in its first callback until it is resumed. */
     private static final class SlowListener implements WatchListener {
         private final CountDownLatch called = new CountDownLatch(1);
         private final CountDownLatch resume = new CountDownLatch(1);

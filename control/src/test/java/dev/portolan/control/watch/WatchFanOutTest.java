@@ -3,9 +3,9 @@ package dev.portolan.control.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -27,9 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Tests event delivery to many watchers, slow watchers, and the limits of the history.
- */
+/** Tests event delivery to many watchers, slow watchers, and the limits of the history. */
 @Timeout(300)
 class WatchFanOutTest {
     private static final int WATCHERS = 5_000;
@@ -68,7 +66,8 @@ class WatchFanOutTest {
         for (int i = 0; i < WATCHERS; i++) {
             Recorder recorder = new Recorder();
             recorders.add(recorder);
-            localState.watch(List.of(ResourceType.CONFIG_MAPS), Namespace.NONE, Revision.ZERO, recorder);
+            localState.watch(
+                    List.of(ResourceType.CONFIG_MAPS), Namespace.NONE, Revision.ZERO, recorder);
         }
         create(localState, CHANGES);
         for (Recorder recorder : recorders) {
@@ -86,7 +85,8 @@ class WatchFanOutTest {
 
     @Test
     void slowWatcherExpiresWithoutBlockingOthers() throws Exception {
-        LocalState shortHistory = newState(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT));
+        LocalState shortHistory =
+                newState(RetentionLimits.INITIAL.withHistoryChanges(HISTORY_LIMIT));
         Recorder fast = new Recorder();
         Recorder slow = new Recorder();
         slow.pause();
@@ -117,8 +117,10 @@ class WatchFanOutTest {
         create(byCount, CHANGES);
         create(byBytes, CHANGES);
 
-        assertThat(byCount.state().compactedRevision()).isEqualTo(new Revision(CHANGES - HISTORY_LIMIT));
-        assertThat(byBytes.state().compactedRevision().value()).isBetween(CHANGES - 20L, CHANGES - 10L);
+        assertThat(byCount.state().compactedRevision())
+                .isEqualTo(new Revision(CHANGES - HISTORY_LIMIT));
+        assertThat(byBytes.state().compactedRevision().value())
+                .isBetween(CHANGES - 20L, CHANGES - 10L);
         for (LocalState limited : List.of(byCount, byBytes)) {
             Revision compactedRevision = limited.state().compactedRevision();
             limited.watch(List.of(), Namespace.NONE, compactedRevision, new Recorder()).close();
@@ -188,9 +190,7 @@ class WatchFanOutTest {
             assertThat(called.await(60, TimeUnit.SECONDS)).isTrue();
         }
 
-        /**
- * Waits for {@code count} more events.
- */
+        /** Waits for {@code count} more events. */
         void await(int count) throws InterruptedException {
             assertThat(delivered.tryAcquire(count, 120, TimeUnit.SECONDS)).isTrue();
         }

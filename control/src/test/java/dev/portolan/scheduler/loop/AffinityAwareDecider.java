@@ -2,13 +2,13 @@ package dev.portolan.scheduler.loop;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.FleetView;
-import dev.portolan.model.placement.RelatedWorkload;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.RelatedWorkload;
+import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.WorkloadAffinityTerm;
 import dev.portolan.model.workload.WorkloadRef;
@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A fake scheduler that filters clusters by required affinity and anti-affinity, then delegates to {@link FirstFitDecider}. Every topology key is treated as {@code cluster}. If no cluster passes, a running workload stays where it is.
+ * A fake scheduler that filters clusters by required affinity and anti-affinity, then delegates to
+ * {@link FirstFitDecider}. Every topology key is treated as {@code cluster}. If no cluster passes,
+ * a running workload stays where it is.
  */
 final class AffinityAwareDecider implements PlacementDecider {
     private final PlacementDecider delegate = new FirstFitDecider();
@@ -57,14 +59,16 @@ final class AffinityAwareDecider implements PlacementDecider {
         boolean runsHere = currentClusters(request).contains(member.name());
         for (WorkloadAffinityTerm term : policy.workloadAffinity().required()) {
             List<RelatedWorkload> matching = matching(fleet, request, term);
-            boolean isInAffinityCycle = runsHere && matching.stream().allMatch(RelatedWorkload::requiresColocation);
+            boolean isInAffinityCycle =
+                    runsHere && matching.stream().allMatch(RelatedWorkload::requiresColocation);
             if (!isInAffinityCycle && !readyClustersOf(matching, fleet).contains(member.name())) {
                 return false;
             }
         }
         return policy.workloadAntiAffinity().required().stream()
                         .noneMatch(term ->
-                                readyClustersOf(matching(fleet, request, term), fleet).contains(member.name()))
+                                readyClustersOf(matching(fleet, request, term), fleet)
+                                        .contains(member.name()))
                 && (runsHere
                         || fleet.relatedWorkloads().stream()
                                 .noneMatch(other ->
@@ -82,7 +86,8 @@ final class AffinityAwareDecider implements PlacementDecider {
                 .toList();
     }
 
-    private static Set<ClusterName> readyClustersOf(List<RelatedWorkload> workloads, FleetView fleet) {
+    private static Set<ClusterName> readyClustersOf(
+            List<RelatedWorkload> workloads, FleetView fleet) {
         Set<ClusterName> clusters = new HashSet<>();
         workloads.forEach(workload -> clusters.addAll(workload.clusters()));
         fleet.members().stream()

@@ -1,14 +1,10 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
-import dev.portolan.scheduler.loop.whatif.LoopSimulation;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.scheduler.loop.SchedulingManifests.protectedApplication;
 import static dev.portolan.scheduler.loop.SchedulingManifests.statefulSet;
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +16,9 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.whatif.LoopSimulation;
+import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,13 +29,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tests that the scheduling loop orders and reschedules workloads according to their required affinity and anti-affinity.
+ * Tests that the scheduling loop orders and reschedules workloads according to their required
+ * affinity and anti-affinity.
  */
 final class AffinityReschedulingTest {
     private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
     private static final ClusterName FRA = new ClusterName("fra");
 
-    private final SchedulingLoopHarness harness = new SchedulingLoopHarness(new AffinityAwareDecider());
+    private final SchedulingLoopHarness harness =
+            new SchedulingLoopHarness(new AffinityAwareDecider());
 
     private static PolicyFixture policyFor(String name) {
         return aPolicy(name).selecting("apps/v1", "Deployment", name);
@@ -70,8 +71,11 @@ final class AffinityReschedulingTest {
         assertThat(harness.findPlacement("web-deployment")).isEmpty();
 
         harness.advanceTime(SETTLE_TIME);
-        assertThat(harness.findPlacement("web-deployment").orElseThrow().status().unplaced()).isEqualTo(2);
-        assertThat(harness.events).filteredOn(event -> event.reason().equals("Unplaced")).hasSize(1);
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().status().unplaced())
+                .isEqualTo(2);
+        assertThat(harness.events)
+                .filteredOn(event -> event.reason().equals("Unplaced"))
+                .hasSize(1);
 
         harness.apply(deployment("db", 1, "100m"));
         assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("fra", 2));
@@ -96,7 +100,8 @@ final class AffinityReschedulingTest {
     void movesAwayWhenRelabelledWorkloadMatchesAntiAffinity() {
         harness.with(policyFor("web").withAntiAffinity("batch", "cluster")).with(policyFor("job"));
         harness.apply(deployment("web", 1, "100m"), deployment("job", 1, "100m"));
-        assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(harness.replicasByCluster("job-deployment"));
+        assertThat(harness.replicasByCluster("web-deployment"))
+                .isEqualTo(harness.replicasByCluster("job-deployment"));
 
         harness.apply(
                 deployment("job", 1, "100m")
@@ -144,11 +149,14 @@ final class AffinityReschedulingTest {
         }
         harness.apply(fillers).apply(deployment("bank", 1, "100m"));
 
-        LoopSimulation newLeader = new LoopSimulation(new AffinityAwareDecider(), harness.state(), harness.now(), event -> {});
+        LoopSimulation newLeader =
+                new LoopSimulation(
+                        new AffinityAwareDecider(), harness.state(), harness.now(), event -> {});
 
         Placement bank =
                 Placement.read(
-                        newLeader.state()
+                        newLeader
+                                .state()
                                 .get(
                                         new ResourceKey(
                                                 ResourceType.PLACEMENTS,
@@ -166,7 +174,8 @@ final class AffinityReschedulingTest {
     void whatIfIncludesWorkloadsThatFollowByAffinity() {
         harness.with(policyFor("db")).with(policyFor("web").withAffinity("db", "cluster"));
         harness.apply(deployment("db", 1, "100m"), deployment("web", 2, "100m"));
-        WhatIf whatIf = new SimulatedWhatIf(new AffinityAwareDecider(), harness::state, harness::now);
+        WhatIf whatIf =
+                new SimulatedWhatIf(new AffinityAwareDecider(), harness::state, harness::now);
 
         assertThat(whatIf.simulate(List.of(new WhatIf.ClusterLost(FRA))).changes())
                 .extracting(

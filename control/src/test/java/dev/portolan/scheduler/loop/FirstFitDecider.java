@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A predictable fake scheduler that records its requests and puts all replicas on one cluster. In order of preference, it picks the cluster with the primary volumes, the current cluster while it is ready or tolerated, the cluster of a called service, or the first ready cluster with enough capacity.
+ * A predictable fake scheduler that records its requests and puts all replicas on one cluster. In
+ * order of preference, it picks the cluster with the primary volumes, the current cluster while it
+ * is ready or tolerated, the cluster of a called service, or the first ready cluster with enough
+ * capacity.
  */
 public final class FirstFitDecider implements PlacementDecider {
     public final List<PlacementRequest> requests = new ArrayList<>();
@@ -65,11 +68,13 @@ public final class FirstFitDecider implements PlacementDecider {
                                 .filter(name ->
                                         fleet.members().stream()
                                                 .filter(member -> member.name().equals(name))
-                                                .anyMatch(member -> isReadyOrTolerated(member, request, now)))
+                                                .anyMatch(member ->
+                                                        isReadyOrTolerated(member, request, now)))
                                 .findFirst());
     }
 
-    private static boolean isReadyOrTolerated(MemberCluster member, PlacementRequest request, Instant now) {
+    private static boolean isReadyOrTolerated(
+            MemberCluster member, PlacementRequest request, Instant now) {
         return member.isReady()
                 || member.lostSince()
                         .flatMap(since ->
@@ -78,7 +83,8 @@ public final class FirstFitDecider implements PlacementDecider {
                         .orElse(true);
     }
 
-    private static Optional<ClusterName> clusterOfCalledService(FleetView fleet, PlacementRequest request) {
+    private static Optional<ClusterName> clusterOfCalledService(
+            FleetView fleet, PlacementRequest request) {
         for (ServiceRef called : request.workload().calls()) {
             for (ClusterName name :
                     fleet.services().getOrDefault(called, java.util.Map.of()).keySet()) {
@@ -89,7 +95,8 @@ public final class FirstFitDecider implements PlacementDecider {
     }
 
     private static boolean fits(FleetView fleet, int memberIndex, PlacementRequest request) {
-        ResourceVector free = ResourceVector.ZERO.minus(fleet.reservedCapacity().get(memberIndex).pending());
+        ResourceVector free =
+                ResourceVector.ZERO.minus(fleet.reservedCapacity().get(memberIndex).pending());
         for (var shape : fleet.members().get(memberIndex).status().nodeShapes()) {
             free = free.plus(shape.free().times(shape.count()));
         }

@@ -1,16 +1,13 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.StateTransition;
 import dev.portolan.control.state.StoreCommand;
-import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -21,6 +18,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +27,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests how the scheduling loop accounts for capacity while commits are in flight. Effects are applied by hand to control their order.
+ * Tests how the scheduling loop accounts for capacity while commits are in flight. Effects are
+ * applied by hand to control their order.
  */
 final class InFlightCommitsTest {
     private final SchedulingLoop loop = new SchedulingLoop(new FirstFitDecider());
@@ -45,7 +45,9 @@ final class InFlightCommitsTest {
                         .flatMap(type -> state.list(type, Namespace.NONE).stream())
                         .toList();
         step(new SchedulingInput.Listed(state.revision(), objects));
-        step(new SchedulingInput.LeadershipChanged(Optional.of(new Term(state.term().value() + 1))));
+        step(
+                new SchedulingInput.LeadershipChanged(
+                        Optional.of(new Term(state.term().value() + 1))));
     }
 
     @Test
@@ -53,7 +55,9 @@ final class InFlightCommitsTest {
         SchedulingEffect.Commit release = scale("batch", 0).getFirst();
         assertThat(fits("6")).as("the release may still be refused as stale").isFalse();
 
-        step(new SchedulingInput.Changed(apply(new StoreCommand.CommitPlan(release.commit())).events()));
+        step(
+                new SchedulingInput.Changed(
+                        apply(new StoreCommand.CommitPlan(release.commit())).events()));
         assertThat(fits("6")).isTrue();
     }
 
@@ -64,12 +68,17 @@ final class InFlightCommitsTest {
         step(new SchedulingInput.Changed(stateTransition.events()));
         assertThat(scale("batch", 1)).hasSize(1);
 
-        step(new SchedulingInput.CommitCompleted(first, ((StoreResult.PlanResult) stateTransition.result()).outcome()));
+        step(
+                new SchedulingInput.CommitCompleted(
+                        first, ((StoreResult.PlanResult) stateTransition.result()).outcome()));
         assertThat(fits("6")).isFalse();
     }
 
     private boolean fits(String cpu) {
-        var result = loop.preview(SchedulingManifests.deployment("urgent", 1, cpu), MemberClusterFixture.TRANSITION_TIME);
+        var result =
+                loop.preview(
+                        SchedulingManifests.deployment("urgent", 1, cpu),
+                        MemberClusterFixture.TRANSITION_TIME);
         return ((PlacementPreview.Planned) result).plan().unplaced() == 0;
     }
 
@@ -77,7 +86,9 @@ final class InFlightCommitsTest {
         Document template = SchedulingManifests.deployment(name, replicas, "6");
         var key = new ResourceKey(ResourceType.DEPLOYMENTS, template.namespace(), name);
         Write update = new Write.Update(key, template, Optional.empty());
-        return step(new SchedulingInput.Changed(apply(new StoreCommand.Transact(List.of(update))).events()));
+        return step(
+                new SchedulingInput.Changed(
+                        apply(new StoreCommand.Transact(List.of(update))).events()));
     }
 
     private StateTransition apply(StoreCommand command) {

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler.loop;
 
-import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,15 +24,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tests how the scheduling loop enforces PlacementQuotas, reports their usage, and places waiting replicas when quota becomes available.
+ * Tests how the scheduling loop enforces PlacementQuotas, reports their usage, and places waiting
+ * replicas when quota becomes available.
  */
 final class QuotaEnforcementTest {
     private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
-    private final SchedulingLoopHarness harness = new SchedulingLoopHarness(new QuotaAwareDecider());
+    private final SchedulingLoopHarness harness =
+            new SchedulingLoopHarness(new QuotaAwareDecider());
 
-    /**
- * A fake scheduler that places as many replicas on {@code fra} as the quotas allow.
- */
+    /** A fake scheduler that places as many replicas on {@code fra} as the quotas allow. */
     private static final class QuotaAwareDecider implements PlacementDecider {
         @Override
         public Plan decide(FleetView fleet, PlacementRequest request, Instant now) {
@@ -128,7 +128,8 @@ final class QuotaEnforcementTest {
         harness.apply(deployment("small", 1, "1"));
 
         assertThat(harness.commitCount()).isEqualTo(commits + 1);
-        assertThat(harness.findPlacement("web-deployment").orElseThrow().status().reason()).isEqualTo(reason);
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().status().reason())
+                .isEqualTo(reason);
     }
 
     @Test

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests that the scheduling loop remembers which clusters hold a workload's volumes, and passes that to the scheduler.
+ * Tests that the scheduling loop remembers which clusters hold a workload's volumes, and passes
+ * that to the scheduler.
  */
 class RetainedVolumesTest {
     private static final ClusterName FRA = new ClusterName("fra");
@@ -49,7 +50,8 @@ class RetainedVolumesTest {
     void remembersTheVolumesWhileNoPolicySelectsTheWorkload() {
         harness.delete(aPolicy("all").document());
         assertThat(harness.replicasByCluster("orders-statefulset")).isEmpty();
-        assertThat(harness.findPlacement("orders-statefulset").orElseThrow().spec().replicas()).isZero();
+        assertThat(harness.findPlacement("orders-statefulset").orElseThrow().spec().replicas())
+                .isZero();
 
         int commits = harness.commitCount();
         harness.with(aCluster("ams"));
@@ -78,7 +80,10 @@ class RetainedVolumesTest {
     void findsTheOtherUsersOfAClaimWithinOneBatch() {
         harness.with(aPolicy("web").selecting("apps/v1", "Deployment"));
         decider.requests.clear();
-        harness.apply(deploymentMounting("a", "pages"), deploymentMounting("b", "pages"), deploymentMounting("c", "logs"));
+        harness.apply(
+                deploymentMounting("a", "pages"),
+                deploymentMounting("b", "pages"),
+                deploymentMounting("c", "logs"));
         assertThat(decider.requests.subList(0, 3))
                 .extracting(request -> request.claims().shared())
                 .containsExactly(Map.of(), Map.of("pages", Set.of(FRA)), Map.of());
@@ -93,7 +98,8 @@ class RetainedVolumesTest {
     void aRecreatedStatefulSetFindsTheClaimsOfItsOwnNameAndOrdinals() {
         harness.delete(orders)
                 .apply(
-                        memberWithClaims("lon", "shop", "data-orders-1", "data-orders-2-0", "data-orders-7"),
+                        memberWithClaims(
+                                "lon", "shop", "data-orders-1", "data-orders-2-0", "data-orders-7"),
                         memberWithClaims("fra", "other", "data-orders-0"));
         Document fourReplicas = orders.edit(root -> root.withObject("/spec").put("replicas", 4));
         assertThat(requestFor(fourReplicas).pinnedByVolumes()).isEqualTo(Map.of(LON, 2));
@@ -110,7 +116,9 @@ class RetainedVolumesTest {
     @Test
     void anAddedClaimCountsOnlyWhereItIsBound() {
         harness.with(aPolicy("web").selecting("apps/v1", "Deployment"))
-                .apply(SchedulingManifests.deployment("web", 1, "100m"), memberWithClaims("lon", "shop", "pages"));
+                .apply(
+                        SchedulingManifests.deployment("web", 1, "100m"),
+                        memberWithClaims("lon", "shop", "pages"));
         assertThat(harness.replicasByCluster("web-deployment")).containsOnlyKeys("fra");
         assertThat(requestFor(deploymentMounting("web", "pages")).claims().shared())
                 .isEqualTo(Map.of("pages", Set.of(LON)));
@@ -121,7 +129,8 @@ class RetainedVolumesTest {
         harness.with(aPolicy("web").selecting("apps/v1", "Deployment"))
                 .apply(deploymentMounting("web", "pages"));
         harness.apply(memberWithClaims("lon", "shop", "pages", "data-orders-0"));
-        assertThat(requestFor(deploymentMounting("web", "pages")).pinnedByVolumes()).containsOnlyKeys(FRA);
+        assertThat(requestFor(deploymentMounting("web", "pages")).pinnedByVolumes())
+                .containsOnlyKeys(FRA);
         assertThat(requestFor(orders).pinnedByVolumes()).containsOnlyKeys(FRA);
         harness.apply(memberWithClaims("fra", "shop", "pages"));
         assertThat(requestFor(deploymentMounting("backup", "pages")).claims().shared())

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler.loop;
 
-import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,8 +11,8 @@ import dev.portolan.control.InMemoryStore;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlacementPluginClient;
+import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -94,14 +94,13 @@ final class SchedulingLoopDriverIT {
     }
 
     private Optional<Placement> placement(String name) {
-        return store.get(new ResourceKey(ResourceType.PLACEMENTS, SHOP, name), ReadConsistency.LOCAL)
+        return store.get(
+                        new ResourceKey(ResourceType.PLACEMENTS, SHOP, name), ReadConsistency.LOCAL)
                 .map(StoredObject::content)
                 .map(Placement::read);
     }
 
-    /**
- * Leadership that the test grants and revokes.
- */
+    /** Leadership that the test grants and revokes. */
     private static final class FakeLeadership implements Leadership {
         private final AtomicReference<Optional<Term>> term =
                 new AtomicReference<>(Optional.of(new Term(1)));

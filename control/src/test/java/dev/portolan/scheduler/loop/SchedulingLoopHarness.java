@@ -1,13 +1,9 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.whatif.LoopSimulation;
-
-import dev.portolan.control.state.StoreCommand;
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.control.state.StoreCommand;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
@@ -20,6 +16,9 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.whatif.LoopSimulation;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +30,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A fluent test harness that runs the scheduling loop against the real state machine in virtual time. Each change returns after the loop has become idle, and throws if the loop does not converge.
+ * A fluent test harness that runs the scheduling loop against the real state machine in virtual
+ * time. Each change returns after the loop has become idle, and throws if the loop does not
+ * converge.
  */
 public final class SchedulingLoopHarness {
     private static final Map<String, ResourceType> TYPE_BY_KIND =
@@ -56,12 +57,16 @@ public final class SchedulingLoopHarness {
     public SchedulingLoopHarness(PlacementDecider decider) {
         this(
                 decider,
-                atNewestFeatureLevel(FederationState.empty(RetentionLimits.INITIAL.withHistoryChanges(100_000))));
+                atNewestFeatureLevel(
+                        FederationState.empty(
+                                RetentionLimits.INITIAL.withHistoryChanges(100_000))));
     }
 
     /** Starts a new leader on an existing state. */
     SchedulingLoopHarness(PlacementDecider decider, FederationState state) {
-        simulation = new LoopSimulation(decider, state, MemberClusterFixture.TRANSITION_TIME, events::add);
+        simulation =
+                new LoopSimulation(
+                        decider, state, MemberClusterFixture.TRANSITION_TIME, events::add);
     }
 
     private static FederationState atNewestFeatureLevel(FederationState state) {
@@ -79,16 +84,12 @@ public final class SchedulingLoopHarness {
         return simulation.now();
     }
 
-    /**
- * Returns the number of decisions that were committed.
- */
+    /** Returns the number of decisions that were committed. */
     int commitCount() {
         return simulation.commitCount();
     }
 
-    /**
- * Returns the number of object changes that the loop has made, including commits.
- */
+    /** Returns the number of object changes that the loop has made, including commits. */
     int writeCount() {
         return simulation.writeCount();
     }
@@ -121,9 +122,7 @@ public final class SchedulingLoopHarness {
         return write(List.of(new Write.Delete(key(object), Optional.empty())));
     }
 
-    /**
- * Advances virtual time and fires the loop's timers.
- */
+    /** Advances virtual time and fires the loop's timers. */
     SchedulingLoopHarness advanceTime(Duration duration) {
         simulation.advanceTime(duration);
         return this;
@@ -142,9 +141,7 @@ public final class SchedulingLoopHarness {
         return stored("Placement", name).map(object -> Placement.read(object.content()));
     }
 
-    /**
- * Returns the replica assignment of the named Placement, which must exist.
- */
+    /** Returns the replica assignment of the named Placement, which must exist. */
     public Map<String, Integer> replicasByCluster(String name) {
         Map<String, Integer> replicas = new LinkedHashMap<>();
         findPlacement(name)
@@ -170,7 +167,8 @@ public final class SchedulingLoopHarness {
         ResourceType type = TYPE_BY_KIND.get(object.kind());
         if (type == null) {
             throw new IllegalArgumentException(
-                    "the harness does not support the kind " + object.kind().toLowerCase(Locale.ROOT));
+                    "the harness does not support the kind "
+                            + object.kind().toLowerCase(Locale.ROOT));
         }
         return new ResourceKey(type, object.namespace(), object.name());
     }

@@ -1,17 +1,14 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+import static dev.portolan.model.fixture.PolicyFixture.aClusterPolicy;
+import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.configMap;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.scheduler.loop.SchedulingManifests.protectedApplication;
 import static dev.portolan.scheduler.loop.SchedulingManifests.service;
 import static dev.portolan.scheduler.loop.SchedulingManifests.statefulSet;
 import static dev.portolan.scheduler.loop.SchedulingManifests.storageClass;
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.PolicyFixture.aClusterPolicy;
-import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,6 +22,8 @@ import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tests when the scheduling loop creates, updates and deletes Placements, with a fake scheduling algorithm and virtual time.
+ * Tests when the scheduling loop creates, updates and deletes Placements, with a fake scheduling
+ * algorithm and virtual time.
  */
 final class SchedulingLoopTest {
     private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
@@ -75,7 +75,8 @@ final class SchedulingLoopTest {
 
     @Test
     void writesNothingForIrrelevantChanges() {
-        harness.with(aCluster("fra").withLatency(10, "lon"), aCluster("lon")).with(selectAllPolicy());
+        harness.with(aCluster("fra").withLatency(10, "lon"), aCluster("lon"))
+                .with(selectAllPolicy());
         harness.apply(deployment("web", 3, "500m"));
         harness.advanceTime(SETTLE_TIME);
         int writes = harness.writeCount();
@@ -92,7 +93,8 @@ final class SchedulingLoopTest {
 
     @Test
     void reschedulesOnlyWhenLatencyChangeExceedsThreshold() {
-        harness.with(aCluster("fra").withLatency(10, "lon"), aCluster("lon")).with(selectAllPolicy());
+        harness.with(aCluster("fra").withLatency(10, "lon"), aCluster("lon"))
+                .with(selectAllPolicy());
         harness.apply(deployment("web", 3, "500m"));
         int requestCount = decider.requests.size();
 
@@ -120,7 +122,8 @@ final class SchedulingLoopTest {
 
     @Test
     void placesServiceBackendsBeforeTheirCallers() {
-        harness.with(aCluster("fra").withCores(1), aCluster("lon").withCores(64)).with(selectAllPolicy());
+        harness.with(aCluster("fra").withCores(1), aCluster("lon").withCores(64))
+                .with(selectAllPolicy());
         harness.apply(
                 service("a-front"),
                 service("z-orders"),
@@ -133,7 +136,8 @@ final class SchedulingLoopTest {
 
     @Test
     void newWorkloadWaitsBrieflyForServicesItCalls() {
-        harness.with(aCluster("fra").withCores(1), aCluster("lon").withCores(64)).with(selectAllPolicy());
+        harness.with(aCluster("fra").withCores(1), aCluster("lon").withCores(64))
+                .with(selectAllPolicy());
         harness.apply(deployment("front", 1, "100m", "orders"));
         assertThat(harness.findPlacement("front-deployment")).isEmpty();
 
@@ -198,12 +202,16 @@ final class SchedulingLoopTest {
 
     @Test
     void reportsUnplacedReplicasAndPlacesThemWhenCapacityGrows() {
-        harness.with(aCluster("fra").withCores(2)).with(selectAllPolicy()).apply(deployment("web", 1, "4"));
+        harness.with(aCluster("fra").withCores(2))
+                .with(selectAllPolicy())
+                .apply(deployment("web", 1, "4"));
         Placement placement = harness.findPlacement("web-deployment").orElseThrow();
 
         assertThat(placement.status().unplaced()).isOne();
         assertThat(placement.status().conditions().getFirst().reason()).isEqualTo("FitsNowhere");
-        assertThat(harness.events).filteredOn(event -> event.reason().equals("Unplaced")).hasSize(1);
+        assertThat(harness.events)
+                .filteredOn(event -> event.reason().equals("Unplaced"))
+                .hasSize(1);
         harness.advanceTime(SETTLE_TIME).with(aCluster("fra").withCores(8));
         assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("fra", 1));
     }
@@ -211,7 +219,8 @@ final class SchedulingLoopTest {
     @Test
     void protectedWorkloadStartsOnPreferredMemberAndFollowsPrimary() {
         harness.with(aCluster("fra"), aCluster("lon")).with(selectAllPolicy());
-        harness.apply(protectedApplication("orders", "lon", "")).apply(statefulSet("orders", "fast"));
+        harness.apply(protectedApplication("orders", "lon", ""))
+                .apply(statefulSet("orders", "fast"));
         assertThat(harness.replicasByCluster("orders-statefulset")).isEqualTo(Map.of("lon", 1));
 
         harness.apply(protectedApplication("orders", "lon", "lon"));
@@ -221,7 +230,8 @@ final class SchedulingLoopTest {
 
     @Test
     void doesNotOvercommitCapacityWithinBatch() {
-        harness.with(aCluster("fra").withCores(4), aCluster("lon").withCores(4)).with(selectAllPolicy());
+        harness.with(aCluster("fra").withCores(4), aCluster("lon").withCores(4))
+                .with(selectAllPolicy());
         harness.apply(deployment("a", 1, "3"), deployment("b", 1, "3"), deployment("c", 1, "3"));
 
         assertThat(harness.replicasByCluster("a-deployment")).isEqualTo(Map.of("fra", 1));
@@ -263,8 +273,11 @@ final class SchedulingLoopTest {
 
     @Test
     void policyStatusCountsSelectedObjects() {
-        harness.with(aCluster("fra")).with(selectAllPolicy()).with(aClusterPolicy("idle").withPriority(-1));
-        harness.apply(deployment("a", 1, "100m"), deployment("b", 1, "100m")).advanceTime(SETTLE_TIME);
+        harness.with(aCluster("fra"))
+                .with(selectAllPolicy())
+                .with(aClusterPolicy("idle").withPriority(-1));
+        harness.apply(deployment("a", 1, "100m"), deployment("b", 1, "100m"))
+                .advanceTime(SETTLE_TIME);
 
         Document active = harness.stored("PlacementPolicy", "all").orElseThrow().content();
         assertThat(active.at("status", "selected").asInt()).isEqualTo(2);
@@ -278,7 +291,8 @@ final class SchedulingLoopTest {
     @Test
     void policyStatusReportsValidationError() {
         Document broken =
-                selectAllPolicy().document()
+                selectAllPolicy()
+                        .document()
                         .edit(root -> root.withObject("/spec/replicas").put("minClusters", -1));
         harness.with(aCluster("fra")).apply(broken).advanceTime(SETTLE_TIME);
 
@@ -296,7 +310,10 @@ final class SchedulingLoopTest {
     @Test
     void writesNothingAsFollowerAndCatchesUpAsLeader() {
         harness.deliver(new SchedulingInput.LeadershipChanged(Optional.empty()));
-        harness.with(aCluster("fra")).with(selectAllPolicy()).apply(deployment("web", 1, "100m")).advanceTime(SETTLE_TIME);
+        harness.with(aCluster("fra"))
+                .with(selectAllPolicy())
+                .apply(deployment("web", 1, "100m"))
+                .advanceTime(SETTLE_TIME);
         assertThat(harness.writeCount()).isZero();
 
         harness.deliver(new SchedulingInput.LeadershipChanged(Optional.of(new Term(7))));

@@ -13,9 +13,10 @@ public final class SchedulingManifests {
     }
 
     /**
- * Returns a Deployment that references the ConfigMap NAME-settings.
- * @param calls the services that it calls, separated by commas
- */
+     * Returns a Deployment that references the ConfigMap NAME-settings.
+     *
+     * @param calls the services that it calls, separated by commas
+     */
     public static Document deployment(String name, int replicas, String cpu, String calls) {
         return Document.parse(
                 """
@@ -72,9 +73,10 @@ public final class SchedulingManifests {
     }
 
     /**
- * Returns a ProtectedApplication for the StatefulSet of the same name.
- * @param primary the cluster with the primary volumes, or an empty string if there is none yet
- */
+     * Returns a ProtectedApplication for the StatefulSet of the same name.
+     *
+     * @param primary the cluster with the primary volumes, or an empty string if there is none yet
+     */
     public static Document protectedApplication(String name, String preferred, String primary) {
         String status =
                 primary.isEmpty()

@@ -1,12 +1,8 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.queue.FairWorkQueue;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.cache.ModelInterner;
-
-import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +14,9 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.scheduler.loop.cache.ModelInterner;
+import dev.portolan.scheduler.loop.queue.FairWorkQueue;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,7 +34,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Tests that one tenant's invalid, oversized or numerous objects cannot break or starve scheduling for others, even if they bypassed admission.
+ * Tests that one tenant's invalid, oversized or numerous objects cannot break or starve scheduling
+ * for others, even if they bypassed admission.
  */
 final class TenantIsolationTest {
     private static final Document POLICY =
@@ -133,7 +133,10 @@ final class TenantIsolationTest {
         assertThat(harness.findPlacement("web-deployment").orElseThrow().status().conditions())
                 .extracting(Condition::reason)
                 .containsExactly("SetAside");
-        assertThat(harness.delete(serviceOfWeb(0)).delete(serviceOfWeb(1)).replicasByCluster("web-deployment"))
+        assertThat(
+                        harness.delete(serviceOfWeb(0))
+                                .delete(serviceOfWeb(1))
+                                .replicasByCluster("web-deployment"))
                 .containsValue(3);
     }
 
@@ -319,7 +322,9 @@ final class TenantIsolationTest {
                 .singleElement()
                 .asString()
                 .contains("SetAside", message);
-        assertThat(harness.events).filteredOn(event -> event.reason().equals("SetAside")).hasSize(1);
+        assertThat(harness.events)
+                .filteredOn(event -> event.reason().equals("SetAside"))
+                .hasSize(1);
     }
 
     private static Document withThousandEntries(String list, String field) {

@@ -6,7 +6,8 @@ import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
 /**
- * A fake committer that writes the Placement directly to the store, without checking capacity or quotas.
+ * A fake committer that writes the Placement directly to the store, without checking capacity or
+ * quotas.
  */
 public record UncheckedPlanCommitter(ResourceStore store) implements PlanCommitter {
     @Override

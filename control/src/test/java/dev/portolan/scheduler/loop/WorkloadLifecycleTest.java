@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tests how the scheduling loop handles Services, DaemonSets, Jobs, and workloads adopted from member clusters.
+ * Tests how the scheduling loop handles Services, DaemonSets, Jobs, and workloads adopted from
+ * member clusters.
  */
 class WorkloadLifecycleTest {
     private final FirstFitDecider decider = new FirstFitDecider();
@@ -40,9 +41,11 @@ class WorkloadLifecycleTest {
         harness.apply(SchedulingManifests.service("other"));
         assertThat(decider.requests).isEmpty();
         harness.apply(SchedulingManifests.service("web"));
-        assertThat(harness.findPlacement("web-deployment").orElseThrow().spec().dependencies()).hasSize(2);
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().spec().dependencies())
+                .hasSize(2);
         harness.delete(SchedulingManifests.service("web"));
-        assertThat(harness.findPlacement("web-deployment").orElseThrow().spec().dependencies()).hasSize(1);
+        assertThat(harness.findPlacement("web-deployment").orElseThrow().spec().dependencies())
+                .hasSize(1);
     }
 
     @Test

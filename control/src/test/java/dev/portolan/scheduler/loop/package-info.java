@@ -1,5 +1,6 @@
 /**
- * Tests of the scheduling loop. Most run it against the real state machine in virtual time, through {@code SchedulingLoopHarness}.
+ * Tests of the scheduling loop. Most run it against the real state machine in virtual time, through
+ * {@code SchedulingLoopHarness}.
  */
 @NullMarked
 package dev.portolan.scheduler.loop;

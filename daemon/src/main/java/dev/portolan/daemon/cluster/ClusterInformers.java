@@ -1,10 +1,10 @@
 package dev.portolan.daemon.cluster;
 
-import dev.portolan.dns.kubernetes.KubernetesSource.WatchedKind;
-import dev.portolan.dns.kubernetes.KubernetesSource.RateLimits;
-import dev.portolan.dns.kubernetes.KubernetesSource.Listener;
-import dev.portolan.dns.kubernetes.KubernetesSource.WatchRequest;
 import dev.portolan.dns.kubernetes.IndexedObjectParser;
+import dev.portolan.dns.kubernetes.KubernetesSource.Listener;
+import dev.portolan.dns.kubernetes.KubernetesSource.RateLimits;
+import dev.portolan.dns.kubernetes.KubernetesSource.WatchRequest;
+import dev.portolan.dns.kubernetes.KubernetesSource.WatchedKind;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -30,7 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The informers that feed one cluster's objects to the {@code kubernetes} DNS plugin, one for each kind. Their caches hold only keys and resource versions, because the listener stores the fields that it needs.
+ * The informers that feed one cluster's objects to the {@code kubernetes} DNS plugin, one for each
+ * kind. Their caches hold only keys and resource versions, because the listener stores the fields
+ * that it needs.
  */
 final class ClusterInformers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterInformers.class);
@@ -55,17 +57,20 @@ final class ClusterInformers implements AutoCloseable {
                         .unstarted(() -> startAll(request.kinds(), request.limits()));
     }
 
-    static ClusterInformers start(KubernetesClient client, WatchRequest request, Listener listener) {
+    static ClusterInformers start(
+            KubernetesClient client, WatchRequest request, Listener listener) {
         var cluster = new ClusterInformers(client, request, listener);
         cluster.startupThread.start();
         return cluster;
     }
 
     /**
- * Starts the informers within the rate and concurrency limits. Only the initial lists are throttled; an open watch sends no further requests.
- */
+     * Starts the informers within the rate and concurrency limits. Only the initial lists are
+     * throttled; an open watch sends no further requests.
+     */
     private void startAll(List<WatchedKind> kinds, RateLimits limits) {
-        var listPermits = new Semaphore(limits.maxInFlight() == 0 ? kinds.size() : limits.maxInFlight());
+        var listPermits =
+                new Semaphore(limits.maxInFlight() == 0 ? kinds.size() : limits.maxInFlight());
         try {
             for (int i = 0; i < kinds.size(); i++) {
                 if (limits.qps() > 0 && i >= Math.max(1, limits.burst())) {
@@ -86,13 +91,18 @@ final class ClusterInformers implements AutoCloseable {
         var context =
                 new ResourceDefinitionContext.Builder()
                         .withGroup(type.group())
-                        .withVersion(type.equals(IndexedObjectParser.SERVICE_IMPORTS) ? "v1alpha1" : "v1")
+                        .withVersion(
+                                type.equals(IndexedObjectParser.SERVICE_IMPORTS)
+                                        ? "v1alpha1"
+                                        : "v1")
                         .withPlural(type.plural())
                         .withNamespaced(!type.equals(ResourceType.NAMESPACES))
                         .build();
         var resources = client.genericKubernetesResources(context).inAnyNamespace();
         var informer =
-                (kind.labelSelector().isEmpty() ? resources : resources.withLabelSelector(kind.labelSelector()))
+                (kind.labelSelector().isEmpty()
+                                ? resources
+                                : resources.withLabelSelector(kind.labelSelector()))
                         .runnableInformer(0);
         informer.itemStore(
                 new ReducedStateItemStore<>(
@@ -110,8 +120,9 @@ final class ClusterInformers implements AutoCloseable {
     }
 
     /**
- * Logs a failed list or watch. An optional kind that the cluster does not serve counts as synced and empty.
- */
+     * Logs a failed list or watch. An optional kind that the cluster does not serve counts as
+     * synced and empty.
+     */
     private void onWatchFailure(WatchedKind kind, Throwable failure) {
         boolean isAbsent =
                 failure instanceof KubernetesClientException e && e.getCode() == NOT_FOUND;
@@ -148,8 +159,9 @@ final class ClusterInformers implements AutoCloseable {
         }
 
         /**
- * Marks the kind as synced. The informer calls this after it has delivered every listed object.
- */
+         * Marks the kind as synced. The informer calls this after it has delivered every listed
+         * object.
+         */
         @Override
         public void onList(String version, boolean remainedEmpty) {
             markSynced(kind);

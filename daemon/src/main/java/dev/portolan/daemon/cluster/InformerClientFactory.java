@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A factory of fabric8 clients for the connection methods of the {@code kubernetes} DNS plugin: in-cluster, endpoint or kubeconfig.
+ * A factory of fabric8 clients for the connection methods of the {@code kubernetes} DNS plugin:
+ * in-cluster, endpoint or kubeconfig.
  */
 final class InformerClientFactory {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -32,12 +33,13 @@ final class InformerClientFactory {
     private final MeterRegistry registry;
 
     /**
- * Creates a factory.
- * @param vertx a shared instance, which the caller closes
- * @param environment the environment variables, which locate the API server inside a pod
- * @param serviceAccountDirectory the mount point of the pod's service account
- * @param registry receives the request metrics
- */
+     * Creates a factory.
+     *
+     * @param vertx a shared instance, which the caller closes
+     * @param environment the environment variables, which locate the API server inside a pod
+     * @param serviceAccountDirectory the mount point of the pod's service account
+     * @param registry receives the request metrics
+     */
     InformerClientFactory(
             Supplier<Vertx> vertx,
             Map<String, String> environment,
@@ -50,9 +52,10 @@ final class InformerClientFactory {
     }
 
     /**
- * Creates a client without connecting. The caller closes it.
- * @throws IllegalArgumentException if the service account or the kubeconfig is missing
- */
+     * Creates a client without connecting. The caller closes it.
+     *
+     * @throws IllegalArgumentException if the service account or the kubeconfig is missing
+     */
     KubernetesClient open(ApiServerAccess access) {
         KubernetesClientSettings settings =
                 switch (access) {
@@ -70,21 +73,22 @@ final class InformerClientFactory {
         Path token = serviceAccountDirectory.resolve("token");
         if (host.isEmpty() || port.isEmpty() || !Files.isReadable(token)) {
             throw new IllegalArgumentException(
-                    "not running in a pod with a service account; set endpoint or kubeconfig in the kubernetes plugin");
+                    "not running in a pod with a service account; set endpoint or kubeconfig in the"
+                            + " kubernetes plugin");
         }
         String urlHost = host.contains(":") ? "[" + host + "]" : host;
         return new ConfigBuilder()
                 .withAutoConfigure(false)
                 .withMasterUrl("https://" + urlHost + ":" + port)
                 .withCaCertFile(serviceAccountDirectory.resolve("ca.crt").toString())
-                .withOauthTokenProvider(
-                        () -> readFile(token)) // the kubelet rotates it hourly
+                .withOauthTokenProvider(() -> readFile(token)) // the kubelet rotates it hourly
                 .build();
     }
 
     private static KubernetesClientSettings endpoint(ApiServerAccess.Endpoint endpoint) {
         var config = new ConfigBuilder().withAutoConfigure(false).withMasterUrl(endpoint.url());
-        endpoint.tlsFiles().ifPresent(files -> config.withCaCertFile(files.caCertificate().toString()));
+        endpoint.tlsFiles()
+                .ifPresent(files -> config.withCaCertFile(files.caCertificate().toString()));
         var settings = new KubernetesClientSettings(config.build());
         endpoint.tlsFiles()
                 .map(files ->

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /**
- * A {@link KubernetesSource} that watches clusters for the DNS server with fabric8 informers. Thread-safe.
+ * A {@link KubernetesSource} that watches clusters for the DNS server with fabric8 informers.
+ * Thread-safe.
  */
 public final class InformerKubernetesSource implements KubernetesSource {
     private static final Logger log = LoggerFactory.getLogger(InformerKubernetesSource.class);
@@ -24,12 +25,16 @@ public final class InformerKubernetesSource implements KubernetesSource {
     private final InformerClientFactory clients;
 
     /**
- * Creates a source.
- * @param vertx supplies a shared instance, which the caller closes; called only when a cluster is watched
- * @param registry receives the request metrics
- */
+     * Creates a source.
+     *
+     * @param vertx supplies a shared instance, which the caller closes; called only when a cluster
+     *     is watched
+     * @param registry receives the request metrics
+     */
     public InformerKubernetesSource(Supplier<Vertx> vertx, MeterRegistry registry) {
-        this(new InformerClientFactory(vertx, System.getenv(), SERVICE_ACCOUNT_DIRECTORY, registry));
+        this(
+                new InformerClientFactory(
+                        vertx, System.getenv(), SERVICE_ACCOUNT_DIRECTORY, registry));
     }
 
     InformerKubernetesSource(InformerClientFactory clients) {
@@ -37,8 +42,9 @@ public final class InformerKubernetesSource implements KubernetesSource {
     }
 
     /**
- * Starts watching a cluster. If its connection settings are unusable, logs an error and never calls the listener.
- */
+     * Starts watching a cluster. If its connection settings are unusable, logs an error and never
+     * calls the listener.
+     */
     @Override
     public AutoCloseable watch(WatchRequest request, Listener listener) {
         KubernetesClient client;

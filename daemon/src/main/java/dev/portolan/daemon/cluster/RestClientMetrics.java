@@ -16,17 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A fabric8 interceptor that counts and times requests to a Kubernetes API server, under CoreDNS's metric names. A watch is timed until its response starts.
+ * A fabric8 interceptor that counts and times requests to a Kubernetes API server, under CoreDNS's
+ * metric names. A watch is timed until its response starts.
  */
 final class RestClientMetrics implements Interceptor {
-    /**
- * The name under which this interceptor is registered.
- */
+    /** The name under which this interceptor is registered. */
     static final String NAME = "metrics";
 
-    /**
- * The value of the {@code code} label for a request that got no response.
- */
+    /** The value of the {@code code} label for a request that got no response. */
     private static final String ERROR_CODE = "<error>";
 
     private final MeterRegistry registry;
@@ -37,8 +34,9 @@ final class RestClientMetrics implements Interceptor {
     }
 
     /**
- * Records the start time. This is the first hook that sees the final request, just before it is sent.
- */
+     * Records the start time. This is the first hook that sees the final request, just before it is
+     * sent.
+     */
     @Override
     public AsyncBody.Consumer<List<ByteBuffer>> consumer(
             AsyncBody.Consumer<List<ByteBuffer>> consumer, HttpRequest request) {

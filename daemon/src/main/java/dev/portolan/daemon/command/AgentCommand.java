@@ -1,17 +1,17 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.members.agent.AgentPauseGate;
-import dev.portolan.members.agent.AgentTiming;
 import dev.portolan.members.agent.AgentSelfCheck;
+import dev.portolan.members.agent.AgentTiming;
 import dev.portolan.members.agent.KubernetesAgentApi;
 import dev.portolan.members.agent.MemberAgent;
 import dev.portolan.members.agent.PeerProbe;
-import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.members.pull.PullAgent;
 import dev.portolan.members.pull.PullOptions;
 import dev.portolan.model.cluster.ClusterName;
@@ -41,7 +41,8 @@ import java.util.function.BooleanSupplier;
 @Command(
         name = "agent",
         description =
-                "Runs a member cluster's agent: heartbeat, latency probes and, in pull mode, the tunnel. `portolan join` installs it.")
+                "Runs a member cluster's agent: heartbeat, latency probes and, in pull mode, the"
+                        + " tunnel. `portolan join` installs it.")
 public final class AgentCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = AgentTiming.DEFAULTS.requestTimeout();
     private static final int PROBE_IDLE_SECONDS = 30;
@@ -69,7 +70,8 @@ public final class AgentCommand implements Callable<Integer> {
     @Option(
             names = "--control",
             paramLabel = "URL",
-            description = "The API URL of a control node; repeat it for each node. Enables pull mode.")
+            description =
+                    "The API URL of a control node; repeat it for each node. Enables pull mode.")
     private List<URI> controlNodes = new ArrayList<>();
 
     @Option(
@@ -83,7 +85,8 @@ public final class AgentCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, ExecutionException {
         if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
             throw new ClientException(
-                    "the agent must run in a pod of a member cluster; install it with `portolan join`");
+                    "the agent must run in a pod of a member cluster; install it with `portolan"
+                            + " join`");
         }
         try (var lifecycle = new ComponentLifecycle()) {
             run(lifecycle, Config.autoConfigure(null));
@@ -144,8 +147,9 @@ public final class AgentCommand implements Callable<Integer> {
     }
 
     /**
- * Starts the HTTP server for probes. It responds even while the API server is down, which shows other members that pods still run here.
- */
+     * Starts the HTTP server for probes. It responds even while the API server is down, which shows
+     * other members that pods still run here.
+     */
     private void startProbeServer(Vertx vertx, BooleanSupplier ready)
             throws IOException, InterruptedException {
         var options =

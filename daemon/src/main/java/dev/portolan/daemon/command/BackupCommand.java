@@ -6,10 +6,10 @@ import dev.portolan.control.OfflineBackup;
 import dev.portolan.control.backup.Backup;
 import dev.portolan.control.backup.BackupFile;
 import dev.portolan.control.backup.BackupMetadata;
-import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.node.ControlNodeLayout;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +44,8 @@ public final class BackupCommand {
     @Option(
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
-            paramLabel = "text|json", description = "The output format (default: text).")
+            paramLabel = "text|json",
+            description = "The output format (default: text).")
     private OutputFormat output = OutputFormat.TEXT;
 
     enum OutputFormat {
@@ -52,9 +53,7 @@ public final class BackupCommand {
         JSON
     }
 
-    /**
- * Prints the text or the JSON, depending on {@code --output}.
- */
+    /** Prints the text or the JSON, depending on {@code --output}. */
     void print(String text, JsonNode json) {
         spec.commandLine()
                 .getOut()
@@ -70,12 +69,15 @@ public final class BackupCommand {
     @Command(
             name = "create",
             description =
-                    "Saves the state of the running control cluster to a file, without blocking writes. With --data-dir, reads a stopped node's files instead.")
+                    "Saves the state of the running control cluster to a file, without blocking"
+                            + " writes. With --data-dir, reads a stopped node's files instead.")
     static final class Create implements Callable<Integer> {
         @ParentCommand private BackupCommand backup;
         @Spec private CommandSpec spec;
 
-        @Parameters(paramLabel = "FILE", description = "The backup file to create. It must not exist.")
+        @Parameters(
+                paramLabel = "FILE",
+                description = "The backup file to create. It must not exist.")
         private Path file;
 
         @Mixin private ControlAccessOptions server;
@@ -83,7 +85,9 @@ public final class BackupCommand {
         @Option(
                 names = "--data-dir",
                 paramLabel = "DIR",
-                description = "The data directory of a stopped node. Use this if the cluster has lost its quorum.")
+                description =
+                        "The data directory of a stopped node. Use this if the cluster has lost its"
+                                + " quorum.")
         private Optional<Path> dataDir = Optional.empty();
 
         @Override
@@ -91,7 +95,9 @@ public final class BackupCommand {
             BackupMetadata label =
                     BackupFile.write(
                             file,
-                            dataDir.isPresent() ? readStoppedNode(dataDir.get())::write : this::download);
+                            dataDir.isPresent()
+                                    ? readStoppedNode(dataDir.get())::write
+                                    : this::download);
             long bytes = Files.size(file);
             backup.print(
                     BackupReport.text(file, bytes, label), BackupReport.json(file, bytes, label));
@@ -99,14 +105,16 @@ public final class BackupCommand {
         }
 
         private Backup readStoppedNode(Path directory) {
-            OfflineBackup.Recovered recovered = OfflineBackup.read(ControlNodeLayout.raftDirectory(directory));
+            OfflineBackup.Recovered recovered =
+                    OfflineBackup.read(ControlNodeLayout.raftDirectory(directory));
             recovered.damage().ifPresent(spec.commandLine().getErr()::println);
             return recovered.backup();
         }
 
         private void download(OutputStream target) throws IOException {
             Kubeconfig config = server.kubeconfig();
-            DownloadProgress progress = new DownloadProgress(spec.commandLine().getErr(), System::nanoTime);
+            DownloadProgress progress =
+                    new DownloadProgress(spec.commandLine().getErr(), System::nanoTime);
             try (BackupClient client = new BackupClient(config, server.grpcPort())) {
                 client.write(target, progress);
             } catch (InterruptedException e) {
@@ -130,7 +138,9 @@ public final class BackupCommand {
         public Integer call() throws IOException {
             Backup verified = BackupFile.read(file);
             long bytes = Files.size(file);
-            backup.print(BackupReport.text(file, bytes, verified), BackupReport.json(file, bytes, verified));
+            backup.print(
+                    BackupReport.text(file, bytes, verified),
+                    BackupReport.json(file, bytes, verified));
             return 0;
         }
     }

@@ -1,11 +1,10 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.report.ExplainReport;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.control.backup.Backup;
 import dev.portolan.control.backup.BackupMetadata;
+import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.resource.Json;
 
 import java.nio.file.Path;
@@ -14,38 +13,39 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/**
- * The text and JSON output of {@code portolan backup create} and {@code verify}.
- */
+/** The text and JSON output of {@code portolan backup create} and {@code verify}. */
 final class BackupReport {
     private static final double BYTES_PER_KB = 1e3;
     private static final double BYTES_PER_MB = 1e6;
 
     private BackupReport() {}
 
-    /**
- * Describes a newly created backup.
- */
+    /** Describes a newly created backup. */
     static String text(Path file, long sizeBytes, BackupMetadata metadata) {
         return "%s: %d objects at revision %s, %s%n"
-                        .formatted(file, metadata.objectCount(), metadata.revision(), formatSize(sizeBytes))
+                        .formatted(
+                                file,
+                                metadata.objectCount(),
+                                metadata.revision(),
+                                formatSize(sizeBytes))
                 + ExplainReport.table(rows(metadata))
                 + incompleteWarning(metadata);
     }
 
-    /**
- * Describes a verified backup, with the number of objects of each type.
- */
+    /** Describes a verified backup, with the number of objects of each type. */
     static String text(Path file, long sizeBytes, Backup backup) {
         List<List<String>> types = new ArrayList<>();
         backup.objectsByType()
                 .forEach((type, count) -> types.add(List.of(type, Integer.toString(count))));
-        return text(file, sizeBytes, backup.metadata()) + (types.isEmpty() ? "" : "\n" + ExplainReport.table(types)) + "\nThe backup is intact, and this version can restore it.\n";
+        return text(file, sizeBytes, backup.metadata())
+                + (types.isEmpty() ? "" : "\n" + ExplainReport.table(types))
+                + "\nThe backup is intact, and this version can restore it.\n";
     }
 
     /**
- * Returns JSON of the form {@code {"file": "…", "bytes": 1, "cluster": "portolan", "taken": "2026-…Z", "complete": true, "revision": 5, "index": 9, "confirmed": 9, "objects": 3}}.
- */
+     * Returns JSON of the form {@code {"file": "…", "bytes": 1, "cluster": "portolan", "taken":
+     * "2026-…Z", "complete": true, "revision": 5, "index": 9, "confirmed": 9, "objects": 3}}.
+     */
     static ObjectNode json(Path file, long sizeBytes, BackupMetadata metadata) {
         return Json.mapper()
                 .createObjectNode()
@@ -61,8 +61,9 @@ final class BackupReport {
     }
 
     /**
- * Returns the JSON for a verified backup, which adds {@code "objectsByType": {"configmaps": 2}}.
- */
+     * Returns the JSON for a verified backup, which adds {@code "objectsByType": {"configmaps":
+     * 2}}.
+     */
     static ObjectNode json(Path file, long sizeBytes, Backup backup) {
         ObjectNode root = json(file, sizeBytes, backup.metadata());
         ObjectNode types = root.putObject("objectsByType");
@@ -86,16 +87,17 @@ final class BackupReport {
     }
 
     /**
- * Returns the data loss warning for a backup read from one stopped node; empty for a complete backup.
- */
+     * Returns the data loss warning for a backup read from one stopped node; empty for a complete
+     * backup.
+     */
     private static String incompleteWarning(BackupMetadata metadata) {
         return metadata.complete()
                 ? ""
                 : """
-                  
-                  This backup comes from one node's files. Any entries that other nodes had after entry %d
-                  are missing, and its last %d entries may never have been acknowledged to a client.
-                  """
+
+                This backup comes from one node's files. Any entries that other nodes had after entry %d
+                are missing, and its last %d entries may never have been acknowledged to a client.
+                """
                         .formatted(metadata.index().value(), metadata.possiblyUncommittedEntries());
     }
 }

@@ -17,17 +17,16 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/**
- * {@code portolan config}: validates settings without starting a node.
- */
+/** {@code portolan config}: validates settings without starting a node. */
 @Command(
         name = "config",
         description = "Validates a control node's settings.",
         subcommands = ConfigCommand.Check.class)
 public final class ConfigCommand {
     /**
- * {@code portolan config check FILE}: exits with 0 if the settings are valid; otherwise prints every error and exits with 1.
- */
+     * {@code portolan config check FILE}: exits with 0 if the settings are valid; otherwise prints
+     * every error and exits with 1.
+     */
     @Command(
             name = "check",
             description = "Validates a settings file and prints every error with its line number.")

@@ -2,11 +2,11 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.PortolanConfig;
+import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.node.ReloadLoop;
-import dev.portolan.daemon.client.ClientException;
 
 import io.vertx.core.Vertx;
 
@@ -21,9 +21,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 
-/**
- * {@code portolan daemon}: runs one control node until the process is terminated.
- */
+/** {@code portolan daemon}: runs one control node until the process is terminated. */
 @Command(name = "daemon", description = "Runs one node of the control cluster (portoland).")
 public final class DaemonCommand implements Callable<Integer> {
     @Mixin private SettingsOptions settings;
@@ -31,7 +29,8 @@ public final class DaemonCommand implements Callable<Integer> {
     @Option(
             names = "--join",
             description =
-                    "If this node has no data, waits to be added to a running control cluster. Same as --set control.join=true.")
+                    "If this node has no data, waits to be added to a running control cluster. Same"
+                            + " as --set control.join=true.")
     private boolean join;
 
     private volatile String writtenToken = "";
@@ -82,8 +81,9 @@ public final class DaemonCommand implements Callable<Integer> {
     }
 
     /**
- * Writes {@code admin.kubeconfig} at startup and when the token changes. Other reloads leave the user's edits in place.
- */
+     * Writes {@code admin.kubeconfig} at startup and when the token changes. Other reloads leave
+     * the user's edits in place.
+     */
     private void writeKubeconfig(PortolanConfig config, PortolanNode node, String token) {
         if (token.equals(writtenToken)) {
             return;

@@ -12,28 +12,31 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 
-/**
- * {@code portolan demo}: runs a complete simulated federation in one process.
- */
+/** {@code portolan demo}: runs a complete simulated federation in one process. */
 @Command(
         name = "demo",
         description =
-                "Runs a federation of simulated clusters in this process, and deploys a sample shop to it.")
+                "Runs a federation of simulated clusters in this process, and deploys a sample shop"
+                        + " to it.")
 public final class DemoCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     @Option(
-            names = "--nodes", paramLabel = "N",
+            names = "--nodes",
+            paramLabel = "N",
             description = "The number of control nodes, 1 or 3 (default: ${DEFAULT-VALUE}).")
     private int nodes = 1;
 
     @Option(
             names = "--story",
-            description = "Runs a scripted outage, checks each step, and exits. Exits with 1 if a check fails.")
+            description =
+                    "Runs a scripted outage, checks each step, and exits. Exits with 1 if a check"
+                            + " fails.")
     private boolean story;
 
     @Option(
-            names = "--manifests", paramLabel = "DIR",
+            names = "--manifests",
+            paramLabel = "DIR",
             description = "The directory of manifests to apply (default: ${DEFAULT-VALUE}).")
     private Path manifests = Path.of("deploy", "demo");
 

@@ -1,9 +1,9 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
+import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.resolver.RemoteCatalogSource;
 import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.dns.DnsOptions;
@@ -40,65 +40,75 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * {@code portolan dns}: a standalone DNS resolver to run near a member cluster. It replicates the service catalog from the control cluster and answers from its local copy. The copy is saved to disk, so the resolver can restart while the control cluster is down.
+ * {@code portolan dns}: a standalone DNS resolver to run near a member cluster. It replicates the
+ * service catalog from the control cluster and answers from its local copy. The copy is saved to
+ * disk, so the resolver can restart while the control cluster is down.
  */
 @Command(
         name = "dns",
         description =
-                "Runs a standalone DNS resolver. It syncs from the control cluster, and keeps answering while that is unreachable.")
+                "Runs a standalone DNS resolver. It syncs from the control cluster, and keeps"
+                        + " answering while that is unreachable.")
 public final class DnsCommand implements Callable<Integer> {
-    /**
- * The interval between checks whether a reloaded Corefile needs the control cluster.
- */
+    /** The interval between checks whether a reloaded Corefile needs the control cluster. */
     private static final Duration COREFILE_POLL_INTERVAL = Duration.ofSeconds(5);
 
     @Spec private CommandSpec spec;
     @Mixin private ControlAccessOptions server;
 
-    @Option(names = "--corefile", paramLabel = "FILE", description = "The Corefile to serve (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--corefile",
+            paramLabel = "FILE",
+            description = "The Corefile to serve (default: ${DEFAULT-VALUE}).")
     private Path corefile = Path.of("Corefile");
 
     @Option(
             names = "--state",
             paramLabel = "FILE",
-            description = "The file that caches the service catalog across restarts (default: ${DEFAULT-VALUE}).")
+            description =
+                    "The file that caches the service catalog across restarts (default:"
+                            + " ${DEFAULT-VALUE}).")
     private Path stateFile = Path.of("/var/lib/portolan/dns.state");
 
     @Option(
             names = "--near",
             paramLabel = "MEMBER",
-            description = "The member cluster nearest to this resolver. Answers for clients outside all members are ordered by latency from it.")
+            description =
+                    "The member cluster nearest to this resolver. Answers for clients outside all"
+                            + " members are ordered by latency from it.")
     private String nearestMember = "";
 
-    @Option(
-            names = "--cookies",
-            description = "Issues and validates DNS cookies (RFC 7873).")
+    @Option(names = "--cookies", description = "Issues and validates DNS cookies (RFC 7873).")
     private boolean cookies;
 
     @Option(
             names = "--cookie-secret",
             paramLabel = "FILE",
             description =
-                    "A file with 32 hexadecimal digits. Use the same on all resolvers that share an address (default: a generated secret).")
+                    "A file with 32 hexadecimal digits. Use the same on all resolvers that share an"
+                            + " address (default: a generated secret).")
     private Optional<Path> cookieSecretFile = Optional.empty();
 
     @Option(
             names = "--replies-per-second",
             paramLabel = "N",
             description =
-                    "The rate limit of UDP responses per client network, for clients without a valid cookie; 0 disables it (default: ${DEFAULT-VALUE}).")
+                    "The rate limit of UDP responses per client network, for clients without a"
+                            + " valid cookie; 0 disables it (default: ${DEFAULT-VALUE}).")
     private int repliesPerSecond;
 
     @Option(
             names = "--slow-start",
             paramLabel = "SECONDS",
             description =
-                    "The time over which a new or recovered member ramps up to its full share of answers; 0 disables the ramp (default: ${DEFAULT-VALUE}).")
+                    "The time over which a new or recovered member ramps up to its full share of"
+                            + " answers; 0 disables the ramp (default: ${DEFAULT-VALUE}).")
     private long slowStartSeconds = SlowStart.DEFAULT.duration().toSeconds();
 
     /**
- * Serves queries as soon as the sockets are bound. The client of the control cluster is created afterwards, and only if the Corefile serves federated zones.
- */
+     * Serves queries as soon as the sockets are bound. The client of the control cluster is created
+     * afterwards, and only if the Corefile serves federated zones.
+     */
     @Override
     public Integer call() throws Exception {
         ComponentLifecycle lifecycle = new ComponentLifecycle();
@@ -121,13 +131,15 @@ public final class DnsCommand implements Callable<Integer> {
     }
 
     /**
- * Creates the client once a reloaded Corefile serves federated zones. A failure is printed once and retried.
- */
+     * Creates the client once a reloaded Corefile serves federated zones. A failure is printed once
+     * and retried.
+     */
     private void connectWhenNeeded(
             DnsServer dns, CompletableFuture<GrpcCaller> caller, CountDownLatch shutdown)
             throws InterruptedException {
         String lastProblem = "";
-        while (!caller.isDone() && !shutdown.await(COREFILE_POLL_INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
+        while (!caller.isDone()
+                && !shutdown.await(COREFILE_POLL_INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
             try {
                 if (dns.isFederated()) {
                     caller.complete(connect());
@@ -144,7 +156,9 @@ public final class DnsCommand implements Callable<Integer> {
 
     private DnsServer start(ComponentLifecycle lifecycle, CompletableFuture<GrpcCaller> caller) {
         RemoteCatalogSource objects =
-                lifecycle.add("follower", new RemoteCatalogSource(caller, CatalogCacheFile.open(stateFile)));
+                lifecycle.add(
+                        "follower",
+                        new RemoteCatalogSource(caller, CatalogCacheFile.open(stateFile)));
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         var kubernetesSource = new InformerKubernetesSource(lifecycle.addLazyVertx(), registry);
         try {
@@ -152,7 +166,9 @@ public final class DnsCommand implements Callable<Integer> {
                     new DnsOptions(
                             DnsOptions.DEFAULT.dnsPort(),
                             "",
-                            Optional.of(nearestMember).filter(name -> !name.isEmpty()).map(ClusterName::new),
+                            Optional.of(nearestMember)
+                                    .filter(name -> !name.isEmpty())
+                                    .map(ClusterName::new),
                             UdpSettings.of(cookies, cookieSecretFile, repliesPerSecond),
                             new SlowStart(Duration.ofSeconds(slowStartSeconds))),
                     readCorefile(corefile),
@@ -172,8 +188,12 @@ public final class DnsCommand implements Callable<Integer> {
 
     @Command(
             name = "check",
-            description = "Validates a Corefile, and prints its zones and plugins or all its errors.")
-    int check(@Parameters(paramLabel = "COREFILE", description = "The Corefile to validate.") Path file) throws IOException {
+            description =
+                    "Validates a Corefile, and prints its zones and plugins or all its errors.")
+    int check(
+            @Parameters(paramLabel = "COREFILE", description = "The Corefile to validate.")
+                    Path file)
+            throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         List<CorefileProblem> problems;
         Optional<Corefile> parsed = Optional.empty();

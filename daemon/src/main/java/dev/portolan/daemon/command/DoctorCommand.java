@@ -1,13 +1,12 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.report.ExplainReport;
-
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.join.ClusterClient;
-import dev.portolan.daemon.join.MemberDoctor;
 import dev.portolan.daemon.join.DoctorFinding;
+import dev.portolan.daemon.join.MemberDoctor;
 import dev.portolan.daemon.join.MemberRegistry;
+import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.cluster.ClusterName;
 
 import picocli.CommandLine.Command;
@@ -30,7 +29,8 @@ import java.util.stream.Gatherers;
 @Command(
         name = "doctor",
         description =
-                "Diagnoses member clusters: RBAC, CRDs, clock skew, DNS from a pod, and reachability between members. Exits with 1 if a check fails.")
+                "Diagnoses member clusters: RBAC, CRDs, clock skew, DNS from a pod, and"
+                        + " reachability between members. Exits with 1 if a check fails.")
 public final class DoctorCommand implements Callable<Integer> {
     private static final int CONCURRENT_MEMBERS = 8;
 

@@ -16,12 +16,14 @@ import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 
 /**
- * {@code portolan drain CLUSTER}: moves all workloads off a member cluster and waits until it is empty.
+ * {@code portolan drain CLUSTER}: moves all workloads off a member cluster and waits until it is
+ * empty.
  */
 @Command(
         name = "drain",
         description =
-                "Marks a member cluster unschedulable, moves its workloads elsewhere, and waits until it is empty. Exits with 1 if workloads remain.")
+                "Marks a member cluster unschedulable, moves its workloads elsewhere, and waits"
+                        + " until it is empty. Exits with 1 if workloads remain.")
 public final class DrainCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
@@ -37,7 +39,8 @@ public final class DrainCommand implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "SECONDS",
             description =
-                    "The time to wait (default: ${DEFAULT-VALUE}). The drain continues after a timeout.")
+                    "The time to wait (default: ${DEFAULT-VALUE}). The drain continues after a"
+                            + " timeout.")
     private int timeoutSeconds = 600;
 
     @Override
@@ -54,8 +57,13 @@ public final class DrainCommand implements Callable<Integer> {
                 return 0;
             }
             try (ControlClient control = new ControlClient(config)) {
-                boolean empty = new DrainWaiter(cluster, timeoutSeconds).await(control, placementClient, out);
-                out.println("to make it schedulable again, run `portolan drain --undo " + cluster + "`");
+                boolean empty =
+                        new DrainWaiter(cluster, timeoutSeconds)
+                                .await(control, placementClient, out);
+                out.println(
+                        "to make it schedulable again, run `portolan drain --undo "
+                                + cluster
+                                + "`");
                 out.flush();
                 return empty ? 0 : 1;
             }

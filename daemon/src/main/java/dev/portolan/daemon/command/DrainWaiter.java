@@ -1,10 +1,9 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.report.ExplainReport;
-import dev.portolan.daemon.report.DecisionDetails;
-
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.report.DecisionDetails;
+import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Namespace;
@@ -17,14 +16,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A poller that waits until a drained cluster runs no workloads, and reports the workloads that cannot move.
+ * A poller that waits until a drained cluster runs no workloads, and reports the workloads that
+ * cannot move.
  */
 record DrainWaiter(String cluster, int timeoutSeconds) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
- * Waits and prints progress. Returns false if the timeout expires or no remaining workload can move.
- */
+     * Waits and prints progress. Returns false if the timeout expires or no remaining workload can
+     * move.
+     */
     boolean await(ControlClient control, PlacementClient placementClient, PrintWriter out)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
@@ -49,13 +50,23 @@ record DrainWaiter(String cluster, int timeoutSeconds) {
         out.println(
                 remaining.isEmpty()
                         ? cluster + " is empty"
-                        : "timed out after " + timeoutSeconds + " s; workloads remain on " + cluster + ":\n" + table(remaining.stream().map(placement -> row(placement, placement.status().reason())).toList()));
+                        : "timed out after "
+                                + timeoutSeconds
+                                + " s; workloads remain on "
+                                + cluster
+                                + ":\n"
+                                + table(
+                                        remaining.stream()
+                                                .map(placement ->
+                                                        row(placement, placement.status().reason()))
+                                                .toList()));
         out.flush();
         return remaining.isEmpty();
     }
 
     /** Returns a row for each placement that a new decision would leave on the cluster. */
-    private List<List<String>> blockedRows(List<Placement> remaining, PlacementClient placementClient)
+    private List<List<String>> blockedRows(
+            List<Placement> remaining, PlacementClient placementClient)
             throws InterruptedException {
         List<List<String>> rows = new ArrayList<>();
         for (Placement placement : remaining) {
@@ -69,8 +80,9 @@ record DrainWaiter(String cluster, int timeoutSeconds) {
     }
 
     /**
- * Returns the reason why another cluster was rejected. Cluster affinity is the least informative reason, so any other is preferred.
- */
+     * Returns the reason why another cluster was rejected. Cluster affinity is the least
+     * informative reason, so any other is preferred.
+     */
     private static String blockingReason(DecisionDetails decision) {
         return decision.verdicts().stream()
                 .filter(verdict -> !verdict.refusedBy().isEmpty())

@@ -21,7 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * {@code portolan encryption}: edits the file of keys that encrypt Secrets, and shows the progress of a key rotation.
+ * {@code portolan encryption}: edits the file of keys that encrypt Secrets, and shows the progress
+ * of a key rotation.
  */
 @Command(name = "encryption", description = "Manages the keys that encrypt Secrets at rest.")
 public final class EncryptionCommand {
@@ -86,7 +87,8 @@ public final class EncryptionCommand {
                     .map(EncryptionStatus::of)
                     .orElseThrow(() ->
                             new ClientException(
-                                    "no node reports a key file, so Secrets are stored unencrypted; create one with `portolan encryption add-key`"));
+                                    "no node reports a key file, so Secrets are stored unencrypted;"
+                                            + " create one with `portolan encryption add-key`"));
         }
     }
 

@@ -1,12 +1,11 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.report.ExplainReport;
-import dev.portolan.daemon.report.DecisionDetails;
-
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.report.DecisionDetails;
+import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -27,27 +26,34 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/**
- * {@code portolan explain KIND/NAME}: explains the scheduler's decision for a workload.
- */
-@Command(name = "explain", description = "Shows where a workload is placed, with each cluster's scores or the reason it was rejected.")
+/** {@code portolan explain KIND/NAME}: explains the scheduler's decision for a workload. */
+@Command(
+        name = "explain",
+        description =
+                "Shows where a workload is placed, with each cluster's scores or the reason it was"
+                        + " rejected.")
 public final class ExplainCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "KIND/NAME", description = "The workload, for example deployment/frontend.")
+    @Parameters(
+            paramLabel = "KIND/NAME",
+            description = "The workload, for example deployment/frontend.")
     private String workload;
 
     @Option(
-            names = {"-n", "--namespace"}, paramLabel = "NAMESPACE",
+            names = {"-n", "--namespace"},
+            paramLabel = "NAMESPACE",
             description = "The workload's namespace (default: from the kubeconfig context).")
     private String namespace = "";
 
     @Mixin private ControlAccessOptions server;
 
     @Option(
-            names = "--revision", paramLabel = "REVISION",
+            names = "--revision",
+            paramLabel = "REVISION",
             description =
-                    "Explains the decision in effect at this revision (default: the current one). A decision takes effect after the revision that it is based on.")
+                    "Explains the decision in effect at this revision (default: the current one). A"
+                            + " decision takes effect after the revision that it is based on.")
     private long revision;
 
     @Override
@@ -58,7 +64,8 @@ public final class ExplainCommand implements Callable<Integer> {
                     "\"" + workload + "\" is not KIND/NAME, for example deployment/frontend");
         }
         Kubeconfig config = server.kubeconfig();
-        Namespace workloadNamespace = Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
+        Namespace workloadNamespace =
+                Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
         try (ControlClient client = new ControlClient(config)) {
             Placement placement = findPlacement(client, workloadNamespace, parts[0], parts[1]);
             spec.commandLine().getOut().print(report(config, placement));
@@ -67,14 +74,19 @@ public final class ExplainCommand implements Callable<Integer> {
         }
     }
 
-    private Placement findPlacement(ControlClient client, Namespace workloadNamespace, String kind, String name) {
+    private Placement findPlacement(
+            ControlClient client, Namespace workloadNamespace, String kind, String name) {
         String placementName = name + "-" + kind.toLowerCase(Locale.ROOT);
         if (revision == 0) {
             return client.find(
                             ControlClient.path(
-                                    ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, placementName))
+                                    ResourceType.PLACEMENTS,
+                                    "v1alpha1",
+                                    workloadNamespace,
+                                    placementName))
                     .map(Placement::read)
-                    .orElseThrow(() -> new ClientException(notFoundMessage(client, workloadNamespace)));
+                    .orElseThrow(
+                            () -> new ClientException(notFoundMessage(client, workloadNamespace)));
         }
         String pathAtRevision =
                 ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, "")
@@ -89,16 +101,22 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     /**
- * Builds the report. If the gRPC API cannot supply every cluster's scores, falls back to those stored in the Placement.
- */
+     * Builds the report. If the gRPC API cannot supply every cluster's scores, falls back to those
+     * stored in the Placement.
+     */
     private String report(Kubeconfig config, Placement placement) throws InterruptedException {
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
-            Optional<DecisionDetails> original = DecisionDetails.fetchOriginal(client, placement, new Revision(revision));
+            Optional<DecisionDetails> original =
+                    DecisionDetails.fetchOriginal(client, placement, new Revision(revision));
             if (original.isEmpty()) {
-                printPartialReportNote("the retained history no longer includes revision " + placement.spec().basedOn());
+                printPartialReportNote(
+                        "the retained history no longer includes revision "
+                                + placement.spec().basedOn());
             }
             Optional<DecisionDetails> current =
-                    revision == 0 ? Optional.of(DecisionDetails.dryRun(client, placement)) : Optional.empty();
+                    revision == 0
+                            ? Optional.of(DecisionDetails.dryRun(client, placement))
+                            : Optional.empty();
             return ExplainReport.of(placement, original, current);
         } catch (ClientException e) {
             printPartialReportNote(e.getMessage());
@@ -107,16 +125,25 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     private void printPartialReportNote(@Nullable String cause) {
-        spec.commandLine().getErr().println("note: only the top-ranked clusters are shown: " + cause);
+        spec.commandLine()
+                .getErr()
+                .println("note: only the top-ranked clusters are shown: " + cause);
     }
 
     private String notFoundMessage(ControlClient client, Namespace workloadNamespace) {
         List<Document> placements =
-                client.list(ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, ""));
+                client.list(
+                        ControlClient.path(
+                                ResourceType.PLACEMENTS, "v1alpha1", workloadNamespace, ""));
         String hint =
                 placements.isEmpty()
                         ? "this namespace has no placements"
-                        : "placed workloads: " + String.join(", ", placements.stream().map(ExplainCommand::workloadName).toList());
+                        : "placed workloads: "
+                                + String.join(
+                                        ", ",
+                                        placements.stream()
+                                                .map(ExplainCommand::workloadName)
+                                                .toList());
         return workload
                 + " has no placement in namespace "
                 + workloadNamespace

@@ -1,7 +1,6 @@
 package dev.portolan.daemon.command;
 
 import dev.portolan.daemon.report.ExplainReport;
-
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
@@ -17,6 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The output of {@code portolan status}. The component names are the fields of its JSON format.
+ *
  * @param control a one-line summary of the control cluster
  * @param problems one line for each member and placement that needs attention
  */
@@ -33,9 +33,10 @@ record FederationStatus(
     private static final int MAX_PROBLEMS_SHOWN = 10;
 
     /**
- * One row of the member table.
- * @param nearest the other member with the shortest measured round-trip time
- */
+     * One row of the member table.
+     *
+     * @param nearest the other member with the shortest measured round-trip time
+     */
     record MemberRow(
             String name,
             String state,

@@ -4,8 +4,8 @@ import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.join.ClusterClient;
-import dev.portolan.daemon.join.MemberJoin;
 import dev.portolan.daemon.join.JoinOptions;
+import dev.portolan.daemon.join.MemberJoin;
 import dev.portolan.daemon.join.MemberRegistry;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
@@ -84,11 +84,16 @@ public final class JoinCommand implements Callable<Integer> {
                         access.open(name)
                                 .orElseThrow(() ->
                                         new ClientException(
-                                                "specify the cluster's kubeconfig with --member-kubeconfig FILE"))) {
+                                                "specify the cluster's kubeconfig with"
+                                                        + " --member-kubeconfig FILE"))) {
             var join = new MemberJoin(new MemberRegistry(control), config, cluster, options);
             if (dryRun) {
-                for (TargetCluster target : only.map(List::of).orElse(List.of(TargetCluster.values()))) {
-                    out.print(target == TargetCluster.MEMBER ? join.memberYaml() : join.controlYaml());
+                for (TargetCluster target :
+                        only.map(List::of).orElse(List.of(TargetCluster.values()))) {
+                    out.print(
+                            target == TargetCluster.MEMBER
+                                    ? join.memberYaml()
+                                    : join.controlYaml());
                 }
             } else {
                 join.run(Duration.ofSeconds(timeoutSeconds), out::println);

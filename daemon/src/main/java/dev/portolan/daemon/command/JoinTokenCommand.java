@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * {@code portolan join-token NAME}: issues a registration token for an agent in pull mode. Needs no access to the member cluster.
+ * {@code portolan join-token NAME}: issues a registration token for an agent in pull mode. Needs no
+ * access to the member cluster.
  */
 @Command(
         name = "join-token",
         description =
-                "Prints a Secret with a single-use registration token for a member's agent in pull mode.")
+                "Prints a Secret with a single-use registration token for a member's agent in pull"
+                        + " mode.")
 public final class JoinTokenCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private ControlAccessOptions server;

@@ -8,14 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A preflight check of the TLS files that a control node needs to join a running cluster. Without the cluster's certificate authority, the node would generate its own, which no peer trusts.
+ * A preflight check of the TLS files that a control node needs to join a running cluster. Without
+ * the cluster's certificate authority, the node would generate its own, which no peer trusts.
  */
 final class NodeJoinFiles {
     private NodeJoinFiles() {}
 
-    /**
- * Returns an error message for each missing file; empty unless {@code control.join} is set.
- */
+    /** Returns an error message for each missing file; empty unless {@code control.join} is set. */
     static List<String> missing(PortolanConfig config) {
         List<String> missing = new ArrayList<>();
         if (!config.control().join()) {
@@ -25,7 +24,9 @@ final class NodeJoinFiles {
             Path file = config.api().pki().resolve(name);
             if (!Files.isReadable(file)) {
                 missing.add(
-                        "api.pki: " + file + " is missing: copy the entire directory from a running node");
+                        "api.pki: "
+                                + file
+                                + " is missing: copy the entire directory from a running node");
             }
         }
         config.control()

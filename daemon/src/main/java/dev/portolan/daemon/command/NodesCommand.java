@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
 import java.util.concurrent.Callable;
 
 /**
- * {@code portolan nodes}: lists the control nodes. Its subcommands change the Raft membership and transfer leadership.
+ * {@code portolan nodes}: lists the control nodes. Its subcommands change the Raft membership and
+ * transfer leadership.
  */
 @Command(
         name = "nodes",
@@ -64,7 +65,8 @@ public final class NodesCommand implements Callable<Integer> {
     @Command(
             name = "add",
             description =
-                    "Adds a node that was started with --join. It becomes a voter once it has caught up.")
+                    "Adds a node that was started with --join. It becomes a voter once it has"
+                            + " caught up.")
     static final class Add implements Callable<Integer> {
         @ParentCommand private NodesCommand nodes;
 
@@ -89,7 +91,10 @@ public final class NodesCommand implements Callable<Integer> {
                             .setHost(address.host())
                             .setPort(address.port())
                             .build());
-            nodes.print("added node " + name + "; it becomes a voter once it is running and has caught up");
+            nodes.print(
+                    "added node "
+                            + name
+                            + "; it becomes a voter once it is running and has caught up");
             return 0;
         }
 
@@ -105,7 +110,9 @@ public final class NodesCommand implements Callable<Integer> {
     /** {@code portolan nodes remove b}. */
     @Command(
             name = "remove",
-            description = "Removes a node permanently. To rejoin, it needs an empty data directory and must be added again.")
+            description =
+                    "Removes a node permanently. To rejoin, it needs an empty data directory and"
+                            + " must be added again.")
     static final class Remove implements Callable<Integer> {
         @ParentCommand private NodesCommand nodes;
 
@@ -115,7 +122,8 @@ public final class NodesCommand implements Callable<Integer> {
         @Option(
                 names = "--force",
                 description =
-                        "Removes the node even if writes then block until the remaining nodes catch up.")
+                        "Removes the node even if writes then block until the remaining nodes catch"
+                                + " up.")
         private boolean force;
 
         @Override
@@ -129,15 +137,16 @@ public final class NodesCommand implements Callable<Integer> {
     }
 
     /** {@code portolan nodes transfer b}. */
-    @Command(name = "transfer", description = "Transfers leadership to another node, for example before maintenance.")
+    @Command(
+            name = "transfer",
+            description = "Transfers leadership to another node, for example before maintenance.")
     static final class Transfer implements Callable<Integer> {
         @ParentCommand private NodesCommand nodes;
 
         @Parameters(
                 paramLabel = "NAME",
                 arity = "0..1",
-                description =
-                        "The new leader (default: the node with the most up-to-date log).")
+                description = "The new leader (default: the node with the most up-to-date log).")
         private String node = "";
 
         @Override

@@ -1,33 +1,28 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.report.ExplainReport;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.grpc.v1.ControlNode;
 import dev.portolan.api.grpc.v1.ControlNode.Role;
 import dev.portolan.api.grpc.v1.ListNodesResponse;
 import dev.portolan.api.grpc.v1.NodeProgress;
+import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.resource.Json;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * The text and JSON output of {@code portolan nodes}.
- */
+/** The text and JSON output of {@code portolan nodes}. */
 final class NodesReport {
     /**
- * A more recent contact is shown as "now", because heartbeats arrive several times per second.
- */
+     * A more recent contact is shown as "now", because heartbeats arrive several times per second.
+     */
     private static final long RECENT_CONTACT_MILLIS = 1000;
 
     private NodesReport() {}
 
-    /**
- * Returns a table with one row per node, followed by the quorum size.
- */
+    /** Returns a table with one row per node, followed by the quorum size. */
     static String table(ListNodesResponse nodes) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "ADDRESS", "ROLE", "BEHIND", "LAST CONTACT"));
@@ -36,8 +31,10 @@ final class NodesReport {
     }
 
     /**
- * Returns JSON of the form {@code {"seenBy": "a", "nodes": [{"name": "a", "address": "10.0.0.1:7443", "role": "leader", "entriesBehind": 0, "silentMillis": 0}]}}. The last two fields are omitted if unknown.
- */
+     * Returns JSON of the form {@code {"seenBy": "a", "nodes": [{"name": "a", "address":
+     * "10.0.0.1:7443", "role": "leader", "entriesBehind": 0, "silentMillis": 0}]}}. The last two
+     * fields are omitted if unknown.
+     */
     static String json(ListNodesResponse nodes) {
         ObjectNode root = Json.mapper().createObjectNode().put("seenBy", nodes.getSeenBy());
         var list = root.putArray("nodes");
@@ -89,7 +86,9 @@ final class NodesReport {
                         voters,
                         isLeaderView
                                 ? ""
-                                : " Node " + nodes.getSeenBy() + " cannot reach a leader, so its view may be stale.");
+                                : " Node "
+                                        + nodes.getSeenBy()
+                                        + " cannot reach a leader, so its view may be stale.");
     }
 
     private static List<String> row(ControlNode node) {

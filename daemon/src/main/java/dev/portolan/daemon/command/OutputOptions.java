@@ -4,9 +4,7 @@ import dev.portolan.model.resource.Json;
 
 import picocli.CommandLine.Option;
 
-/**
- * The {@code --output} option of commands that print either a table or JSON.
- */
+/** The {@code --output} option of commands that print either a table or JSON. */
 final class OutputOptions {
     enum Format {
         TABLE,

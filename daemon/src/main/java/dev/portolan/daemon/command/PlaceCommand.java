@@ -1,13 +1,12 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.report.ExplainReport;
-import dev.portolan.daemon.report.DecisionDetails;
-
 import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementDecision;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.report.DecisionDetails;
+import dev.portolan.daemon.report.ExplainReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +22,8 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 
 /**
- * {@code portolan place -f FILE [--dry-run]}: submits a manifest to the gRPC placement API and prints the decision.
+ * {@code portolan place -f FILE [--dry-run]}: submits a manifest to the gRPC placement API and
+ * prints the decision.
  */
 @Command(
         name = "place",
@@ -32,7 +32,8 @@ public final class PlaceCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     @Option(
-            names = {"-f", "--filename"}, paramLabel = "FILE",
+            names = {"-f", "--filename"},
+            paramLabel = "FILE",
             required = true,
             description = "A YAML or JSON manifest with one object.")
     private Path file;

@@ -1,12 +1,11 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.report.ExplainReport;
-
 import dev.portolan.api.grpc.v1.ProposedMove;
 import dev.portolan.api.grpc.v1.RebalanceRequest;
 import dev.portolan.api.grpc.v1.RebalanceResponse;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.report.ExplainReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,11 +19,13 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 
 /**
- * {@code portolan rebalance}: moves replicas between clusters to improve the federation's total placement score.
+ * {@code portolan rebalance}: moves replicas between clusters to improve the federation's total
+ * placement score.
  */
 @Command(
         name = "rebalance",
-        description = "Moves replicas between clusters, in waves, to improve the overall placement.")
+        description =
+                "Moves replicas between clusters, in waves, to improve the overall placement.")
 public final class RebalanceCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
@@ -33,10 +34,16 @@ public final class RebalanceCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Prints the proposed moves without making them.")
     private boolean dryRun;
 
-    @Option(names = "--replicas", paramLabel = "N", description = "The maximum number of replicas to move in one wave (default: 10).")
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "The maximum number of replicas to move in one wave (default: 10).")
     private int replicas;
 
-    @Option(names = "--waves", paramLabel = "N", description = "The maximum number of waves (default: 100).")
+    @Option(
+            names = "--waves",
+            paramLabel = "N",
+            description = "The maximum number of waves (default: 100).")
     private int waves;
 
     @Override
@@ -50,7 +57,9 @@ public final class RebalanceCommand implements Callable<Integer> {
                                     .setReplicas(replicas)
                                     .setWaves(waves)
                                     .build());
-            spec.commandLine().getOut().print(dryRun ? report(response) : startedMessage(response.getName()));
+            spec.commandLine()
+                    .getOut()
+                    .print(dryRun ? report(response) : startedMessage(response.getName()));
             spec.commandLine().getOut().flush();
         }
         return 0;
@@ -60,9 +69,7 @@ public final class RebalanceCommand implements Callable<Integer> {
         return "rebalance started; follow it with: kubectl get rebalance " + name + " --watch\n";
     }
 
-    /**
- * Formats a dry run: one row per proposed move, then a summary.
- */
+    /** Formats a dry run: one row per proposed move, then a summary. */
     static String report(RebalanceResponse response) {
         if (response.getMovesCount() == 0) {
             return "nothing to rebalance: no move gains more than it costs\n";
@@ -75,12 +82,16 @@ public final class RebalanceCommand implements Callable<Integer> {
         return ExplainReport.table(rows)
                 + String.format(
                         Locale.ROOT,
-                        "\n  %d replicas would move, and the total score would improve by %.0f points%s\n",
+                        "\n"
+                            + "  %d replicas would move, and the total score would improve by %.0f"
+                            + " points%s\n",
                         replicas,
                         response.getGain(),
                         response.getPlaced() == 0
                                 ? ""
-                                : "; " + response.getPlaced() + " unplaced replicas would be placed");
+                                : "; "
+                                        + response.getPlaced()
+                                        + " unplaced replicas would be placed");
     }
 
     private static List<String> row(ProposedMove move) {

@@ -27,12 +27,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * {@code portolan backup restore FILE}: initializes the first node of a new control cluster from a backup.
+ * {@code portolan backup restore FILE}: initializes the first node of a new control cluster from a
+ * backup.
  */
 @Command(
         name = "restore",
         description =
-                "Restores a backup into the data directory of a new control cluster's first node. Run it before you start that node.")
+                "Restores a backup into the data directory of a new control cluster's first node."
+                        + " Run it before you start that node.")
 final class RestoreCommand implements Callable<Integer> {
     @ParentCommand private BackupCommand backup;
     @Mixin private SettingsOptions settings;
@@ -58,7 +60,8 @@ final class RestoreCommand implements Callable<Integer> {
                 .requireReadable(contents.state().list(ResourceType.SECRETS, Namespace.NONE));
         Duration age = Duration.between(contents.metadata().takenAt(), Instant.now());
         FederationState state =
-                BackupRestorer.restore(contents, age, layout.directory(), layout.ownAddress(), new SecureRandom());
+                BackupRestorer.restore(
+                        contents, age, layout.directory(), layout.ownAddress(), new SecureRandom());
         backup.print(
                 RestoreReport.text(contents.metadata(), state, layout),
                 RestoreReport.json(contents.metadata(), state, layout));

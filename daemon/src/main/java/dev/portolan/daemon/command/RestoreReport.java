@@ -1,12 +1,11 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.report.ExplainReport;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.control.backup.BackupMetadata;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.daemon.node.ControlNodeLayout;
+import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.resource.Json;
 
@@ -24,7 +23,9 @@ final class RestoreReport {
                 + ExplainReport.table(
                         List.of(
                                 List.of("backup", metadata.takenAt().toString()),
-                                List.of("node", layout.self() + " at " + address(layout.ownAddress()))))
+                                List.of(
+                                        "node",
+                                        layout.self() + " at " + address(layout.ownAddress()))))
                 + """
 
                 Next:
@@ -35,9 +36,11 @@ final class RestoreReport {
     }
 
     /**
- * Returns JSON of the form {@code {"directory": "…", "node": "portolan-1", "address": "10.0.0.1:7443", "taken": "2026-…Z", "revision": 1048581, "objects": 3}}.
- */
-    static ObjectNode json(BackupMetadata metadata, FederationState state, ControlNodeLayout layout) {
+     * Returns JSON of the form {@code {"directory": "…", "node": "portolan-1", "address":
+     * "10.0.0.1:7443", "taken": "2026-…Z", "revision": 1048581, "objects": 3}}.
+     */
+    static ObjectNode json(
+            BackupMetadata metadata, FederationState state, ControlNodeLayout layout) {
         return Json.mapper()
                 .createObjectNode()
                 .put("directory", layout.directory().toString())

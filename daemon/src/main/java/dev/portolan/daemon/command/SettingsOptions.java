@@ -15,11 +15,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The {@code --config} and {@code --set} options, which supply a control node's settings.
- */
+/** The {@code --config} and {@code --set} options, which supply a control node's settings. */
 final class SettingsOptions {
-    @Option(names = "--config", paramLabel = "FILE", description = "The YAML settings file. Without it, the built-in defaults apply.")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "The YAML settings file. Without it, the built-in defaults apply.")
     private Optional<Path> file = Optional.empty();
 
     @Option(
@@ -29,16 +30,18 @@ final class SettingsOptions {
     private Map<String, String> overrides = Map.of();
 
     /**
- * Reads and validates the settings from the file, the environment and the overrides.
- * @param extraOverrides settings implied by other options, such as {@code --join}
- * @throws ClientException if the settings are invalid; the message lists every error
- */
+     * Reads and validates the settings from the file, the environment and the overrides.
+     *
+     * @param extraOverrides settings implied by other options, such as {@code --join}
+     * @throws ClientException if the settings are invalid; the message lists every error
+     */
     PortolanConfig read(Map<String, String> extraOverrides) throws IOException {
         String yaml = file.isPresent() ? Files.readString(file.get()) : "";
         String sourceName = file.map(Path::toString).orElse("defaults");
         Map<String, String> allOverrides = new HashMap<>(overrides);
         allOverrides.putAll(extraOverrides);
-        return switch (ConfigReader.read(new ConfigSources(sourceName, yaml, System.getenv(), allOverrides))) {
+        return switch (ConfigReader.read(
+                new ConfigSources(sourceName, yaml, System.getenv(), allOverrides))) {
             case ConfigResult.Valid valid -> valid.config();
             case ConfigResult.Invalid invalid ->
                     throw new ClientException("invalid settings:\n" + invalid.describe());

@@ -49,8 +49,9 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     /**
- * Summarises the control nodes. A failure is shown inline, so a user without permission to list them still gets the rest of the report.
- */
+     * Summarises the control nodes. A failure is shown inline, so a user without permission to list
+     * them still gets the rest of the report.
+     */
     private String controlNodes(Kubeconfig config) throws InterruptedException {
         try (var caller = new GrpcCaller(config, server.grpcPort())) {
             return NodesReport.oneLine(

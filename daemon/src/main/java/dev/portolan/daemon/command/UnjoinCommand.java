@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * {@code portolan unjoin NAME}: removes a member cluster from the federation and deletes the objects that Portolan created in it.
+ * {@code portolan unjoin NAME}: removes a member cluster from the federation and deletes the
+ * objects that Portolan created in it.
  */
 @Command(
         name = "unjoin",
@@ -71,7 +72,9 @@ public final class UnjoinCommand implements Callable<Integer> {
     private void evacuate(ControlClient control) throws InterruptedException {
 
         try (var placementClient = new PlacementClient(server.kubeconfig(), server.grpcPort())) {
-            var _ = placementClient.drain(DrainRequest.newBuilder().setCluster(name.value()).build());
+            var _ =
+                    placementClient.drain(
+                            DrainRequest.newBuilder().setCluster(name.value()).build());
             if (!new DrainWaiter(name.value(), timeoutSeconds)
                     .await(control, placementClient, spec.commandLine().getOut())) {
                 throw new ClientException(

@@ -1,8 +1,5 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.report.ExplainReport;
-import dev.portolan.daemon.report.DecisionDetails;
-
 import dev.portolan.api.grpc.v1.Scaling;
 import dev.portolan.api.grpc.v1.SupposedChange;
 import dev.portolan.api.grpc.v1.Supposition;
@@ -12,6 +9,8 @@ import dev.portolan.api.grpc.v1.WorkloadReference;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.report.DecisionDetails;
+import dev.portolan.daemon.report.ExplainReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,8 +27,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * {@code portolan what-if}: shows which workloads a hypothetical change would move or leave unplaced. Stores nothing.
- * 
+ * {@code portolan what-if}: shows which workloads a hypothetical change would move or leave
+ * unplaced. Stores nothing.
+ *
  * <p>picocli uses the names of the annotated methods as subcommand names.
  */
 @Command(
@@ -41,7 +41,12 @@ public final class WhatIfCommand {
     @Mixin private ControlAccessOptions server;
 
     @Command(description = "Simulates the loss of clusters and everything that runs on them.")
-    int lose(@Parameters(paramLabel = "CLUSTER", arity = "1..*", description = "The member clusters.") List<String> clusters)
+    int lose(
+            @Parameters(
+                            paramLabel = "CLUSTER",
+                            arity = "1..*",
+                            description = "The member clusters.")
+                    List<String> clusters)
             throws InterruptedException {
         return simulate(
                 clusters.stream()
@@ -50,7 +55,12 @@ public final class WhatIfCommand {
     }
 
     @Command(description = "Simulates draining clusters.")
-    int drain(@Parameters(paramLabel = "CLUSTER", arity = "1..*", description = "The member clusters.") List<String> clusters)
+    int drain(
+            @Parameters(
+                            paramLabel = "CLUSTER",
+                            arity = "1..*",
+                            description = "The member clusters.")
+                    List<String> clusters)
             throws InterruptedException {
         return simulate(
                 clusters.stream()
@@ -58,14 +68,21 @@ public final class WhatIfCommand {
                         .toList());
     }
 
-    @Command(description = "Simulates adding a cluster, given as a MemberCluster with its capacity in the status.")
-    int add(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file) throws IOException, InterruptedException {
-        return simulate(List.of(Supposition.newBuilder().setAddedCluster(readManifest(file)).build()));
+    @Command(
+            description =
+                    "Simulates adding a cluster, given as a MemberCluster with its capacity in the"
+                            + " status.")
+    int add(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
+            throws IOException, InterruptedException {
+        return simulate(
+                List.of(Supposition.newBuilder().setAddedCluster(readManifest(file)).build()));
     }
 
     @Command(description = "Simulates applying a workload, a policy or a quota.")
-    int apply(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file) throws IOException, InterruptedException {
-        return simulate(List.of(Supposition.newBuilder().setAppliedManifest(readManifest(file)).build()));
+    int apply(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
+            throws IOException, InterruptedException {
+        return simulate(
+                List.of(Supposition.newBuilder().setAppliedManifest(readManifest(file)).build()));
     }
 
     private static String readManifest(Path file) throws IOException {
@@ -77,17 +94,24 @@ public final class WhatIfCommand {
 
     @Command(description = "Simulates scaling a workload.")
     int scale(
-            @Parameters(paramLabel = "KIND/NAME", description = "The workload, for example Deployment/frontend.")
+            @Parameters(
+                            paramLabel = "KIND/NAME",
+                            description = "The workload, for example Deployment/frontend.")
                     String workload,
-            @Parameters(paramLabel = "REPLICAS", description = "The new number of replicas.") int replicas,
+            @Parameters(paramLabel = "REPLICAS", description = "The new number of replicas.")
+                    int replicas,
             @Option(
-                            names = {"-n", "--namespace"}, paramLabel = "NAMESPACE",
-                            description = "The workload's namespace (default: from the kubeconfig context).")
+                            names = {"-n", "--namespace"},
+                            paramLabel = "NAMESPACE",
+                            description =
+                                    "The workload's namespace (default: from the kubeconfig"
+                                            + " context).")
                     String namespace)
             throws InterruptedException {
         int slash = workload.indexOf('/');
         if (slash < 1) {
-            throw new ClientException("\"" + workload + "\" is not KIND/NAME, for example Deployment/cart");
+            throw new ClientException(
+                    "\"" + workload + "\" is not KIND/NAME, for example Deployment/cart");
         }
         Kubeconfig config = server.kubeconfig();
         return simulate(
@@ -115,17 +139,14 @@ public final class WhatIfCommand {
         Kubeconfig config = server.kubeconfig();
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
             WhatIfResponse response =
-                    client.whatIf(
-                            WhatIfRequest.newBuilder().addAllSuppositions(changes).build());
+                    client.whatIf(WhatIfRequest.newBuilder().addAllSuppositions(changes).build());
             spec.commandLine().getOut().print(report(response));
             spec.commandLine().getOut().flush();
         }
         return 0;
     }
 
-    /**
- * Formats one row per workload whose placement would change, then a summary.
- */
+    /** Formats one row per workload whose placement would change, then a summary. */
     static String report(WhatIfResponse response) {
         if (response.getChangesCount() == 0) {
             return "nothing would change\n";
@@ -136,8 +157,12 @@ public final class WhatIfCommand {
                         .collect(Collectors.toList());
         rows.addFirst(List.of("NAMESPACE", "WORKLOAD", "BEFORE", "AFTER", "UNPLACED", "WHY"));
         long withUnplacedReplicas =
-                response.getChangesList().stream().filter(change -> change.getUnplaced() > 0).count();
-        return ExplainReport.table(rows) + "\n  %d placements would change, %d of them with unplaced replicas\n".formatted(response.getChangesCount(), withUnplacedReplicas);
+                response.getChangesList().stream()
+                        .filter(change -> change.getUnplaced() > 0)
+                        .count();
+        return ExplainReport.table(rows)
+                + "\n  %d placements would change, %d of them with unplaced replicas\n"
+                        .formatted(response.getChangesCount(), withUnplacedReplicas);
     }
 
     private static List<String> row(SupposedChange change) {
@@ -146,8 +171,10 @@ public final class WhatIfCommand {
                 change.getWorkload().getKind().toLowerCase(Locale.ROOT)
                         + "/"
                         + change.getWorkload().getName(),
-                ExplainReport.formatClusters(DecisionDetails.toClusterReplicas(change.getBeforeList())),
-                ExplainReport.formatClusters(DecisionDetails.toClusterReplicas(change.getAfterList())),
+                ExplainReport.formatClusters(
+                        DecisionDetails.toClusterReplicas(change.getBeforeList())),
+                ExplainReport.formatClusters(
+                        DecisionDetails.toClusterReplicas(change.getAfterList())),
                 change.getUnplaced() == 0 ? "-" : Integer.toString(change.getUnplaced()),
                 change.getReason());
     }

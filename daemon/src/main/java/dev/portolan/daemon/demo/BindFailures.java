@@ -12,8 +12,9 @@ final class BindFailures {
     private BindFailures() {}
 
     /**
- * Returns an error with the address and a remedy; empty if the failure was not caused by a failed bind.
- */
+     * Returns an error with the address and a remedy; empty if the failure was not caused by a
+     * failed bind.
+     */
     static Optional<ClientException> explain(Throwable failure) {
         String listenerMessage = "";
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -21,7 +22,9 @@ final class BindFailures {
             if (cause instanceof BindException) {
                 return Optional.of(
                         new ClientException(
-                                (listenerMessage.isEmpty() ? message : listenerMessage) + "; the demo uses fixed addresses: if another demo is running, stop it first"));
+                                (listenerMessage.isEmpty() ? message : listenerMessage)
+                                        + "; the demo uses fixed addresses: if another demo is"
+                                        + " running, stop it first"));
             }
             if (message.startsWith("cannot listen")) {
                 listenerMessage = message;

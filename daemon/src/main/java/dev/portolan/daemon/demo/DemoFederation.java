@@ -1,21 +1,21 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.api.security.Kubeconfig;
-import dev.portolan.daemon.node.ComponentLifecycle;
-import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.mover.SharedKey;
-import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
+import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.network.SimulatedNetwork;
 
 import io.vertx.core.Vertx;
@@ -36,7 +36,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The running demo: control nodes, simulated member clusters that model real regions, their agents, and a sample shop applied through the Kubernetes API. Everything runs in this process. {@link #close} stops it and deletes its files.
+ * The running demo: control nodes, simulated member clusters that model real regions, their agents,
+ * and a sample shop applied through the Kubernetes API. Everything runs in this process. {@link
+ * #close} stops it and deletes its files.
  */
 public final class DemoFederation implements AutoCloseable {
     private static final int CONTROL_PORT = 8443;
@@ -61,11 +63,13 @@ public final class DemoFederation implements AutoCloseable {
     private final DemoFederationClient federation;
 
     /**
- * Starts the federation, applies the manifests, and waits for the shop to become ready.
- * @param plan the member clusters; if they use fixed ports, the first control node uses its default ports too
- * @param files the working directory, which is deleted when the demo closes
- * @throws IOException if an address cannot be bound or a manifest cannot be read
- */
+     * Starts the federation, applies the manifests, and waits for the shop to become ready.
+     *
+     * @param plan the member clusters; if they use fixed ports, the first control node uses its
+     *     default ports too
+     * @param files the working directory, which is deleted when the demo closes
+     * @throws IOException if an address cannot be bound or a manifest cannot be read
+     */
     static DemoFederation start(
             DemoOptions options,
             SimulatedFleetSpec plan,
@@ -78,7 +82,8 @@ public final class DemoFederation implements AutoCloseable {
         Thread hook = new Thread(lifecycle::close, "demo-end");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
-            DemoFederation demo = new DemoFederation(options, plan, files, narrator, clock, random, lifecycle);
+            DemoFederation demo =
+                    new DemoFederation(options, plan, files, narrator, clock, random, lifecycle);
             demo.applyManifests();
             demo.awaitShop();
             return demo;
@@ -109,7 +114,8 @@ public final class DemoFederation implements AutoCloseable {
         lifecycle.add(
                 "vertx",
                 () ->
-                        sharedVertx.close()
+                        sharedVertx
+                                .close()
                                 .toCompletionStage()
                                 .toCompletableFuture()
                                 .get(5, TimeUnit.SECONDS));
@@ -152,7 +158,8 @@ public final class DemoFederation implements AutoCloseable {
         kubeconfig.write(files.kubeconfig());
         var access = dev.portolan.daemon.client.Kubeconfig.parse("kubeconfig", kubeconfig.toYaml());
         this.client = lifecycle.add("client", new ControlClient(access));
-        this.placementClient = lifecycle.add("placing", new PlacementClient(access, firstNode.grpc().port()));
+        this.placementClient =
+                lifecycle.add("placing", new PlacementClient(access, firstNode.grpc().port()));
         this.federation = new DemoFederationClient(client);
         InetSocketAddress control =
                 fleet.exposeControl(
@@ -164,7 +171,8 @@ public final class DemoFederation implements AutoCloseable {
         VolumeAgentProgram.ControlAccess controlAccess =
                 new VolumeAgentProgram.ControlAccess(
                         controlUrl, firstNode.authority().certificatePem(), token);
-        VolumeAgentOptions agentOptions = VolumeAgentOptions.DEMO.withKey(new SharedKey(randomSecret()));
+        VolumeAgentOptions agentOptions =
+                VolumeAgentOptions.DEMO.withKey(new SharedKey(randomSecret()));
         fleet.members()
                 .forEach(member -> {
                     member.install(new MemberAgentProgram(clock));
@@ -185,7 +193,8 @@ public final class DemoFederation implements AutoCloseable {
             for (Path file : listing.filter(DemoFederation::isNumberedManifest).sorted().toList()) {
                 List<Document> objects = KubectlApply.read(file.toString(), Files.readString(file));
                 objects.forEach(object -> apply(kubectl, withActualAddresses(object)));
-                narrator.printDetail("%-18s %d objects".formatted(file.getFileName(), objects.size()));
+                narrator.printDetail(
+                        "%-18s %d objects".formatted(file.getFileName(), objects.size()));
                 if (file.getFileName().toString().startsWith("10-")) {
                     awaitMembers();
                 }
@@ -198,8 +207,9 @@ public final class DemoFederation implements AutoCloseable {
     }
 
     /**
- * Rewrites a MemberCluster manifest with the simulated cluster's actual addresses, unless the demo uses fixed ports.
- */
+     * Rewrites a MemberCluster manifest with the simulated cluster's actual addresses, unless the
+     * demo uses fixed ports.
+     */
     private Document withActualAddresses(Document object) {
         if (plan.fixedPorts() || !object.kind().equals("MemberCluster")) {
             return object;
@@ -224,25 +234,34 @@ public final class DemoFederation implements AutoCloseable {
                         () ->
                                 federation.members().stream()
                                                 .filter(member ->
-                                                        member.isReady() && hasSettledLatencies(member))
+                                                        member.isReady()
+                                                                && hasSettledLatencies(member))
                                                 .count()
                                         == count);
         narrator.printStep(
                 ready
                         ? "all members are ready and have measured the latency to each other"
-                        : "continuing before latency measurements have settled; members not ready: " + federation.members().stream().filter(member -> !member.isReady()).map(member -> member.name().value()).toList());
+                        : "continuing before latency measurements have settled; members not ready: "
+                                + federation.members().stream()
+                                        .filter(member -> !member.isReady())
+                                        .map(member -> member.name().value())
+                                        .toList());
     }
 
     /**
- * Returns true if the member's measured round-trip times are close to the simulated ones. CPU load at startup inflates the first probes, and workloads placed by those values would move once they settle.
- */
+     * Returns true if the member's measured round-trip times are close to the simulated ones. CPU
+     * load at startup inflates the first probes, and workloads placed by those values would move
+     * once they settle.
+     */
     private boolean hasSettledLatencies(MemberCluster member) {
         List<LatencySample> samples = member.status().latency();
         return samples.size() == plan.members().size() - 1
                 && samples.stream()
                         .allMatch(sample ->
                                 sample.sustainedMillis()
-                                        < fleet.network().roundTripMillis(member.name(), sample.to())
+                                        < fleet.network()
+                                                                .roundTripMillis(
+                                                                        member.name(), sample.to())
                                                         * LATENCY_TOLERANCE
                                                 + LATENCY_SLACK_MILLIS);
     }
@@ -265,9 +284,10 @@ public final class DemoFederation implements AutoCloseable {
     }
 
     /**
- * Runs the scripted outage, and returns true if every check passed.
- * @param dnsReactionTimeout the time within which DNS answers must reflect a change
- */
+     * Runs the scripted outage, and returns true if every check passed.
+     *
+     * @param dnsReactionTimeout the time within which DNS answers must reflect a change
+     */
     boolean runStory(Duration dnsReactionTimeout) throws InterruptedException {
         return new OutageStory(federation, world(), narrator, clock, dnsReactionTimeout).run();
     }
@@ -296,16 +316,12 @@ public final class DemoFederation implements AutoCloseable {
         return client;
     }
 
-    /**
- * Returns a client of the first node's gRPC placement API.
- */
+    /** Returns a client of the first node's gRPC placement API. */
     PlacementClient placementClient() {
         return placementClient;
     }
 
-    /**
- * Returns the address of the first node's DNS server.
- */
+    /** Returns the address of the first node's DNS server. */
     InetSocketAddress dnsAddress() {
         return nodes.getFirst().dns().addresses().values().iterator().next();
     }
@@ -327,7 +343,8 @@ public final class DemoFederation implements AutoCloseable {
                 .min(
                         Comparator.comparingDouble(member ->
                                 fleet.network().roundTripMillis(SimulatedNetwork.CONTROL, member)))
-                .orElseThrow(() -> new IllegalArgumentException("the demo needs at least one member cluster"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException("the demo needs at least one member cluster"));
     }
 
     private static boolean isNumberedManifest(Path file) {
@@ -336,6 +353,9 @@ public final class DemoFederation implements AutoCloseable {
 
     static ClientException noManifests(Path directory) {
         return new ClientException(
-                "no manifests found in " + directory + ": run the demo from the project's root directory, or use --manifests DIR");
+                "no manifests found in "
+                        + directory
+                        + ": run the demo from the project's root directory, or use --manifests"
+                        + " DIR");
     }
 }

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The demo's read-only view of the members and the sample shop. It uses only the control cluster's public API.
+ * The demo's read-only view of the members and the sample shop. It uses only the control cluster's
+ * public API.
  */
 final class DemoFederationClient {
     static final Namespace SHOP = Namespace.of("boutique");
@@ -27,18 +28,23 @@ final class DemoFederationClient {
 
     List<MemberCluster> members() {
         return client
-                .list(ControlClient.path(ResourceType.MEMBER_CLUSTERS, API_VERSION, Namespace.NONE, ""))
+                .list(
+                        ControlClient.path(
+                                ResourceType.MEMBER_CLUSTERS, API_VERSION, Namespace.NONE, ""))
                 .stream()
                 .map(MemberCluster::read)
                 .toList();
     }
 
     boolean isReady(ClusterName member) {
-        return members().stream().anyMatch(candidate -> candidate.name().equals(member) && candidate.isReady());
+        return members().stream()
+                .anyMatch(candidate -> candidate.name().equals(member) && candidate.isReady());
     }
 
     List<Placement> placements() {
-        return client.list(ControlClient.path(ResourceType.PLACEMENTS, API_VERSION, SHOP, "")).stream()
+        return client
+                .list(ControlClient.path(ResourceType.PLACEMENTS, API_VERSION, SHOP, ""))
+                .stream()
                 .map(Placement::read)
                 .toList();
     }
@@ -56,8 +62,9 @@ final class DemoFederationClient {
     }
 
     /**
- * Returns the reason and message of the latest ProtectedApplication event whose reason has this prefix.
- */
+     * Returns the reason and message of the latest ProtectedApplication event whose reason has this
+     * prefix.
+     */
     String latestDatabaseEvent(String reasonPrefix) {
         return client.list(ControlClient.path(ResourceType.EVENTS, "v1", SHOP, "")).stream()
                 .filter(event ->
@@ -68,9 +75,7 @@ final class DemoFederationClient {
                 .orElse("no matching event was recorded");
     }
 
-    /**
- * Counts the shop's replicas that are ready on their assigned clusters.
- */
+    /** Counts the shop's replicas that are ready on their assigned clusters. */
     ReplicaReadiness readiness() {
         return ReplicaReadiness.of(placements());
     }

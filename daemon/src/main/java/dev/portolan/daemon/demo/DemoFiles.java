@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/**
- * The layout of the demo's temporary directory. Closing it deletes the directory recursively.
- */
+/** The layout of the demo's temporary directory. Closing it deletes the directory recursively. */
 record DemoFiles(Path root) implements AutoCloseable {
     static DemoFiles create() {
         try {
@@ -38,9 +36,7 @@ record DemoFiles(Path root) implements AutoCloseable {
         return root.resolve("node-" + (index + 1));
     }
 
-    /**
- * Returns the Corefile of the control node with this zero-based index.
- */
+    /** Returns the Corefile of the control node with this zero-based index. */
     Path corefile(int index) {
         return root.resolve("Corefile-" + (index + 1));
     }
@@ -66,8 +62,8 @@ record DemoFiles(Path root) implements AutoCloseable {
                     }
 
                     @Override
-                    public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException e)
-                            throws IOException {
+                    public FileVisitResult postVisitDirectory(
+                            Path directory, @Nullable IOException e) throws IOException {
                         Files.deleteIfExists(directory);
                         return FileVisitResult.CONTINUE;
                     }

@@ -6,9 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
 
-/**
- * The demo's terminal output: headings, timestamped steps and indented details. Thread-safe.
- */
+/** The demo's terminal output: headings, timestamped steps and indented details. Thread-safe. */
 final class DemoNarrator {
     private final PrintWriter out;
     private final InstantSource clock;
@@ -20,9 +18,7 @@ final class DemoNarrator {
         this.start = clock.instant();
     }
 
-    /**
- * Prints a line prefixed with the seconds since the demo started.
- */
+    /** Prints a line prefixed with the seconds since the demo started. */
     void printStep(String text) {
         synchronized (out) {
             out.printf(Locale.ROOT, "%7.2fs  %s%n", elapsedSeconds(), text);
@@ -30,9 +26,7 @@ final class DemoNarrator {
         }
     }
 
-    /**
- * Prints text without a timestamp, indented under the previous step.
- */
+    /** Prints text without a timestamp, indented under the previous step. */
     void printDetail(String text) {
         synchronized (out) {
             text.lines().forEach(line -> out.println("          " + line));

@@ -31,7 +31,8 @@ import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 
 /**
- * The launcher of the demo's in-process control nodes. The first node can use the default ports; the others use ephemeral ports.
+ * The launcher of the demo's in-process control nodes. The first node can use the default ports;
+ * the others use ephemeral ports.
  */
 final class DemoNodes {
     private static final String LOOPBACK = "127.0.0.1";
@@ -41,9 +42,7 @@ final class DemoNodes {
 
     private static final int DNS_PORT = 1053;
 
-    /**
- * A short DNS ramp-up, so that the user can watch a recovered member regain its traffic.
- */
+    /** A short DNS ramp-up, so that the user can watch a recovered member regain its traffic. */
     private static final Duration SLOW_START = Duration.ofSeconds(10);
 
     private final DemoFiles files;
@@ -56,11 +55,13 @@ final class DemoNodes {
     private final RandomGenerator random;
 
     /**
- * Creates a launcher.
- * @param serverNames additional addresses for the API server's certificate
- * @param nearestMember the member nearest to the control cluster
- * @param wellKnownPorts true if the first node listens on 8443, 8444 and 1053 instead of ephemeral ports
- */
+     * Creates a launcher.
+     *
+     * @param serverNames additional addresses for the API server's certificate
+     * @param nearestMember the member nearest to the control cluster
+     * @param wellKnownPorts true if the first node listens on 8443, 8444 and 1053 instead of
+     *     ephemeral ports
+     */
     DemoNodes(
             DemoFiles files,
             Vertx vertx,
@@ -81,8 +82,9 @@ final class DemoNodes {
     }
 
     /**
- * Starts {@code count} nodes concurrently and registers them with {@code lifecycle}, which closes them.
- */
+     * Starts {@code count} nodes concurrently and registers them with {@code lifecycle}, which
+     * closes them.
+     */
     List<PortolanNode> start(int count, ComponentLifecycle lifecycle)
             throws IOException, InterruptedException {
         List<PortolanConfig.Peer> peers = allocatePeers(count);
@@ -123,8 +125,10 @@ final class DemoNodes {
     }
 
     /**
- * Writes a node's Corefile. It extends the built-in one with {@code spill}, which omits full members, {@code why}, which explains answers, and {@code reload}, so that the user can edit it while the demo runs.
- */
+     * Writes a node's Corefile. It extends the built-in one with {@code spill}, which omits full
+     * members, {@code why}, which explains answers, and {@code reload}, so that the user can edit
+     * it while the demo runs.
+     */
     private Path writeCorefile(int index, boolean wellKnown) {
         Path file = files.corefile(index);
         try {
@@ -170,7 +174,8 @@ final class DemoNodes {
                         REQUESTS_PER_CLIENT,
                         Optional.empty()),
                 PortolanConfig.Storage.DEFAULTS,
-                new PortolanConfig.Api(loopback(wellKnown ? 8443 : 0), files.pki(), serverNames, List.of()),
+                new PortolanConfig.Api(
+                        loopback(wellKnown ? 8443 : 0), files.pki(), serverNames, List.of()),
                 new PortolanConfig.Grpc(loopback(wellKnown ? 8444 : 0)),
                 PortolanConfig.Fairness.DEFAULT,
                 SecurityConfig.DEFAULTS,
@@ -200,7 +205,9 @@ final class DemoNodes {
             for (int i = 0; i < count; i++) {
                 ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 reserved.add(socket);
-                peers.add(new PortolanConfig.Peer("node-" + (i + 1), loopback(socket.getLocalPort())));
+                peers.add(
+                        new PortolanConfig.Peer(
+                                "node-" + (i + 1), loopback(socket.getLocalPort())));
             }
             for (ServerSocket socket : reserved) {
                 socket.close();

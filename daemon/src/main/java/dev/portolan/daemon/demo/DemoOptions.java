@@ -4,6 +4,7 @@ import java.nio.file.Path;
 
 /**
  * The options of {@code portolan demo}.
+ *
  * @param nodes the number of control nodes, 1 or 3
  * @param story true to run the scripted outage and exit
  * @param manifests the directory of manifests to apply

@@ -1,8 +1,8 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.daemon.report.DecisionDetails;
+import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.simulator.SimulatedFleetSpec;
@@ -23,18 +23,18 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
-/**
- * The top-level flow of {@code portolan demo} and its terminal output.
- */
+/** The top-level flow of {@code portolan demo} and its terminal output. */
 public final class DemoRunner {
     private static final Duration DNS_REACTION_TIMEOUT = Duration.ofSeconds(5);
 
     private DemoRunner() {}
 
     /**
- * Starts the demo and prints its placements. Then runs the scripted outage, or accepts fault commands until interrupted.
- * @return false if a check of the scripted outage failed
- */
+     * Starts the demo and prints its placements. Then runs the scripted outage, or accepts fault
+     * commands until interrupted.
+     *
+     * @return false if a check of the scripted outage failed
+     */
     public static boolean run(DemoOptions options, PrintWriter out, InstantSource clock)
             throws IOException, InterruptedException {
         if (!Files.isDirectory(options.manifests())) {
@@ -46,7 +46,13 @@ public final class DemoRunner {
         System.setProperty("portolan.log.file", files.log().toString());
         DemoNarrator narrator = new DemoNarrator(out, clock);
         try (DemoFederation demo =
-                DemoFederation.start(options, SimulatedFleetSpec.demo(), files, narrator, clock, new SecureRandom())) {
+                DemoFederation.start(
+                        options,
+                        SimulatedFleetSpec.demo(),
+                        files,
+                        narrator,
+                        clock,
+                        new SecureRandom())) {
             printPlacements(demo, narrator);
             if (options.story()) {
                 return demo.runStory(DNS_REACTION_TIMEOUT);
@@ -63,9 +69,7 @@ public final class DemoRunner {
         }
     }
 
-    /**
- * Executes commands from standard input. At the end of the input, blocks until interrupted.
- */
+    /** Executes commands from standard input. At the end of the input, blocks until interrupted. */
     private static void readFaultCommands(FaultConsole console, DemoNarrator narrator)
             throws IOException, InterruptedException {
         BufferedReader in =
@@ -78,7 +82,8 @@ public final class DemoRunner {
         new CountDownLatch(1).await();
     }
 
-    private static void printPlacements(DemoFederation demo, DemoNarrator narrator) throws InterruptedException {
+    private static void printPlacements(DemoFederation demo, DemoNarrator narrator)
+            throws InterruptedException {
         narrator.printHeading("Placements");
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("WORKLOAD", "CLUSTERS", "WHY"));
@@ -139,6 +144,8 @@ public final class DemoRunner {
                                 demo.fleet().members().getLast().name(),
                                 dnsPort));
         narrator.printStep(
-                "ready; logging to " + demo.files().log() + "; Ctrl-C ends the demo and deletes its files");
+                "ready; logging to "
+                        + demo.files().log()
+                        + "; Ctrl-C ends the demo and deletes its files");
     }
 }

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The DNS part of {@code portolan demo --story}. A client in one member cluster resolves a service that runs in several others. The story raises the latency to the nearest one, then exhausts its capacity, and checks that the answers adapt within seconds.
+ * The DNS part of {@code portolan demo --story}. A client in one member cluster resolves a service
+ * that runs in several others. The story raises the latency to the nearest one, then exhausts its
+ * capacity, and checks that the answers adapt within seconds.
  */
 final class DnsOrderingStory {
     private static final double DEGRADED_ROUND_TRIP_MILLIS = 400;
@@ -25,11 +27,12 @@ final class DnsOrderingStory {
     private final Duration reactionTimeout;
 
     /**
- * Creates the story.
- * @param hostname the DNS name of a service that resolves to the gateways of several members
- * @param client the member that sends the queries; it must not run the service
- * @param reactionTimeout the time within which answers must reflect a change
- */
+     * Creates the story.
+     *
+     * @param hostname the DNS name of a service that resolves to the gateways of several members
+     * @param client the member that sends the queries; it must not run the service
+     * @param reactionTimeout the time within which answers must reflect a change
+     */
     DnsOrderingStory(
             StoryWorld world,
             DemoNarrator narrator,
@@ -61,8 +64,9 @@ final class DnsOrderingStory {
     }
 
     /**
- * Checks the order against the simulated latencies, because CPU load at startup inflates the first measurements.
- */
+     * Checks the order against the simulated latencies, because CPU load at startup inflates the
+     * first measurements.
+     */
     private boolean isNearestFirst(List<ClusterName> answer) {
         return answer.size() > 1
                 && answer.stream()
@@ -77,20 +81,24 @@ final class DnsOrderingStory {
         narrator.printStep(
                 "a link fails: the round trip to %s is now %.0f ms, up from %.0f ms"
                         .formatted(nearest, DEGRADED_ROUND_TRIP_MILLIS, originalMillis));
-        checkAnswerBecomes(answer -> !answer.getFirst().equals(nearest), "another member comes first");
+        checkAnswerBecomes(
+                answer -> !answer.getFirst().equals(nearest), "another member comes first");
         world.setRoundTrip(client, nearest, originalMillis);
         narrator.printStep("the link is repaired");
-        checkAnswerBecomes(answer -> answer.getFirst().equals(nearest), nearest + " comes first again");
+        checkAnswerBecomes(
+                answer -> answer.getFirst().equals(nearest), nearest + " comes first again");
     }
 
     private void exhaustCapacity(ClusterName nearest) throws InterruptedException {
         world.exhaustCapacity(nearest);
-        narrator.printStep("a workload outside the federation uses all free capacity in " + nearest);
+        narrator.printStep(
+                "a workload outside the federation uses all free capacity in " + nearest);
         checkAnswerBecomes(answer -> !answer.contains(nearest), "DNS omits the full member");
         narrator.printDetail(world.explainAnswer(hostname, client));
         world.releaseCapacity(nearest);
         narrator.printStep("that workload is deleted");
-        checkAnswerBecomes(answer -> answer.getFirst().equals(nearest), nearest + " comes first again");
+        checkAnswerBecomes(
+                answer -> answer.getFirst().equals(nearest), nearest + " comes first again");
     }
 
     private void checkAnswerBecomes(Predicate<List<ClusterName>> expected, String description)
@@ -104,13 +112,14 @@ final class DnsOrderingStory {
                             return !current.isEmpty() && expected.test(current);
                         });
         double seconds = Duration.between(changedAt, clock.instant()).toMillis() / 1000.0;
-        checks.check(matched, "%s after %.1f s: %s".formatted(description, seconds, resolveMembers()));
+        checks.check(
+                matched, "%s after %.1f s: %s".formatted(description, seconds, resolveMembers()));
     }
 
-    /**
- * Resolves the service and returns the member of each address, in answer order.
- */
+    /** Resolves the service and returns the member of each address, in answer order. */
     private List<ClusterName> resolveMembers() {
-        return world.resolve(hostname, client).stream().flatMap(address -> world.memberOf(address).stream()).toList();
+        return world.resolve(hostname, client).stream()
+                .flatMap(address -> world.memberOf(address).stream())
+                .toList();
     }
 }

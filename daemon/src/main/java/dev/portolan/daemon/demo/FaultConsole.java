@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The interpreter of the commands that a user types into the running demo to inject faults into member clusters.
+ * The interpreter of the commands that a user types into the running demo to inject faults into
+ * member clusters.
  */
 final class FaultConsole {
     static final String USAGE =
@@ -28,15 +29,15 @@ final class FaultConsole {
         this.fleet = fleet;
     }
 
-    /**
- * Executes one command, and returns a confirmation, an error message or the usage text.
- */
+    /** Executes one command, and returns a confirmation, an error message or the usage text. */
     String execute(String line) throws InterruptedException {
         String[] words = line.strip().split("\\s+");
         try {
             return words.length == 4 && words[0].equals("delay")
                     ? setRoundTrip(name(words[1]), name(words[2]), Double.parseDouble(words[3]))
-                    : words.length == 2 ? applyFault(words[0], fleet.member(name(words[1]))) : usage();
+                    : words.length == 2
+                            ? applyFault(words[0], fleet.member(name(words[1])))
+                            : usage();
         } catch (IllegalArgumentException | IllegalStateException | ClientException e) {
             return String.valueOf(e.getMessage());
         }
@@ -70,6 +71,9 @@ final class FaultConsole {
 
     private String usage() {
         List<String> names = fleet.members().stream().map(member -> member.name().value()).toList();
-        return "available commands:\n" + USAGE + "members: " + names.stream().collect(Collectors.joining(", "));
+        return "available commands:\n"
+                + USAGE
+                + "members: "
+                + names.stream().collect(Collectors.joining(", "));
     }
 }

@@ -17,7 +17,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * An adapter that runs the real member agent, with its heartbeat and latency probes, inside a simulated cluster.
+ * An adapter that runs the real member agent, with its heartbeat and latency probes, inside a
+ * simulated cluster.
  */
 public final class MemberAgentProgram implements MemberProgram {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -25,7 +26,8 @@ public final class MemberAgentProgram implements MemberProgram {
     private final InstantSource clock;
     private Optional<RunningAgent> running = Optional.empty(); // guarded by this
 
-    private record RunningAgent(MemberAgent agent, MemberConnection connection, MemberClientFactory clients) {}
+    private record RunningAgent(
+            MemberAgent agent, MemberConnection connection, MemberClientFactory clients) {}
 
     public MemberAgentProgram(InstantSource clock) {
         this.clock = clock;

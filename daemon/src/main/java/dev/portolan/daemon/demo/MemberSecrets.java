@@ -8,15 +8,14 @@ import dev.portolan.simulator.SimulatedCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/**
- * A factory of the Secrets that give the control cluster access to simulated members.
- */
+/** A factory of the Secrets that give the control cluster access to simulated members. */
 final class MemberSecrets {
     private MemberSecrets() {}
 
     /**
- * Returns the Secret {@code portolan-system/member-NAME} with the keys {@code token} and {@code ca.crt}.
- */
+     * Returns the Secret {@code portolan-system/member-NAME} with the keys {@code token} and {@code
+     * ca.crt}.
+     */
     static Document of(SimulatedCluster member) {
         var root = Json.mapper().createObjectNode().put("apiVersion", "v1").put("kind", "Secret");
         root.putObject("metadata")

@@ -8,15 +8,14 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.simulator.SimulatedCluster;
 
 /**
- * A demo workload that uses up a member cluster's free capacity. It is applied directly to the member's API server, so the federation does not manage it.
+ * A demo workload that uses up a member cluster's free capacity. It is applied directly to the
+ * member's API server, so the federation does not manage it.
  */
 final class NoisyNeighbour {
     private static final String DEPLOYMENT_NAME = "render-farm";
     private static final Namespace NAMESPACE = Namespace.of("default");
 
-    /**
- * A Deployment that requests more than a member can hold. The excess pods stay pending.
- */
+    /** A Deployment that requests more than a member can hold. The excess pods stay pending. */
     private static final String MANIFEST =
             """
             apiVersion: apps/v1
@@ -43,12 +42,11 @@ final class NoisyNeighbour {
         }
     }
 
-    /**
- * Deletes the workload, if it exists.
- */
+    /** Deletes the workload, if it exists. */
     static void removeFrom(SimulatedCluster member) {
         try (ControlClient client = client(member)) {
-            String path = ControlClient.path(ResourceType.DEPLOYMENTS, "v1", NAMESPACE, DEPLOYMENT_NAME);
+            String path =
+                    ControlClient.path(ResourceType.DEPLOYMENTS, "v1", NAMESPACE, DEPLOYMENT_NAME);
             ControlClient.Answer response = client.send("DELETE", path, "application/json", "");
             if (response.status() != 404) {
                 var _ = ControlClient.require(response, "delete " + DEPLOYMENT_NAME);

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The scripted outage of {@code portolan demo --story}. After the DNS checks of {@link DnsOrderingStory}, the cluster with the database's primary loses power (failover), returns (failback), and is then paused and resumed (fencing). Every step is verified through the public API, DNS queries and the data on disk.
+ * The scripted outage of {@code portolan demo --story}. After the DNS checks of {@link
+ * DnsOrderingStory}, the cluster with the database's primary loses power (failover), returns
+ * (failback), and is then paused and resumed (fencing). Every step is verified through the public
+ * API, DNS queries and the data on disk.
  */
 final class OutageStory {
     private static final String FRONTEND_HOSTNAME = "frontend.boutique.svc.clusterset.local";
@@ -36,9 +39,10 @@ final class OutageStory {
     private final Duration dnsReactionTimeout;
 
     /**
- * Creates the story.
- * @param dnsReactionTimeout the time within which DNS answers must reflect a change
- */
+     * Creates the story.
+     *
+     * @param dnsReactionTimeout the time within which DNS answers must reflect a change
+     */
     OutageStory(
             DemoFederationClient federation,
             StoryWorld world,
@@ -54,14 +58,10 @@ final class OutageStory {
         this.clock = clock;
     }
 
-    /**
- * The member that may write the database's volume, and its fencing epoch.
- */
+    /** The member that may write the database's volume, and its fencing epoch. */
     private record Primary(ClusterName member, Epoch epoch) {}
 
-    /**
- * Runs all steps, and returns true if every check passed.
- */
+    /** Runs all steps, and returns true if every check passed. */
     boolean run() throws InterruptedException {
         checkDnsOrdering();
         Optional<Primary> initial = awaitReplication();
@@ -90,17 +90,33 @@ final class OutageStory {
                         .filter(member -> !serving.contains(member))
                         .findFirst();
         if (client.isPresent()) {
-            new DnsOrderingStory(world, narrator, checks, clock, FRONTEND_HOSTNAME, client.get(), dnsReactionTimeout)
+            new DnsOrderingStory(
+                            world,
+                            narrator,
+                            checks,
+                            clock,
+                            FRONTEND_HOSTNAME,
+                            client.get(),
+                            dnsReactionTimeout)
                     .run();
         }
     }
 
     private Optional<Primary> awaitReplication() throws InterruptedException {
         narrator.printHeading("Before the outage");
-        Optional<Primary> primary = poller.await(REPLICATION_TIMEOUT, () -> currentPrimary().filter(candidate -> hasReplica()));
-        checks.check(primary.isPresent(), "the database has a primary and a complete replica in another cluster");
+        Optional<Primary> primary =
+                poller.await(
+                        REPLICATION_TIMEOUT,
+                        () -> currentPrimary().filter(candidate -> hasReplica()));
+        checks.check(
+                primary.isPresent(),
+                "the database has a primary and a complete replica in another cluster");
         primary.ifPresent(candidate -> {
-            narrator.printStep("the database's primary is " + candidate.member() + ", in epoch " + candidate.epoch());
+            narrator.printStep(
+                    "the database's primary is "
+                            + candidate.member()
+                            + ", in epoch "
+                            + candidate.epoch());
             narrator.printDetail(describeReplicas());
             narrator.printStep(FRONTEND_HOSTNAME + " → " + world.resolve(FRONTEND_HOSTNAME));
             checks.check(resolvesTo(candidate.member()), "DNS answers include that cluster");
@@ -120,26 +136,41 @@ final class OutageStory {
                 lost + " is no longer Ready" + elapsedSince(poweredOffAt));
         checks.check(
                 poller.until(FAILOVER_TIMEOUT, () -> !resolvesTo(lost)),
-                "DNS answers omit it" + elapsedSince(poweredOffAt) + ": " + answers + " → " + world.resolve(FRONTEND_HOSTNAME));
+                "DNS answers omit it"
+                        + elapsedSince(poweredOffAt)
+                        + ": "
+                        + answers
+                        + " → "
+                        + world.resolve(FRONTEND_HOSTNAME));
         Optional<Primary> after =
-                poller.await(FAILOVER_TIMEOUT, () -> currentPrimary().filter(candidate -> !candidate.member().equals(lost)));
-        checks.check(after.isPresent(), "the database has a new primary" + elapsedSince(poweredOffAt));
+                poller.await(
+                        FAILOVER_TIMEOUT,
+                        () ->
+                                currentPrimary()
+                                        .filter(candidate -> !candidate.member().equals(lost)));
+        checks.check(
+                after.isPresent(), "the database has a new primary" + elapsedSince(poweredOffAt));
         checks.check(
                 poller.until(
                         FAILOVER_TIMEOUT,
-                        () -> federation.placements().stream().noneMatch(placement -> isOn(placement, lost))),
+                        () ->
+                                federation.placements().stream()
+                                        .noneMatch(placement -> isOn(placement, lost))),
                 "all its workloads are rescheduled" + elapsedSince(poweredOffAt));
-        federation.placements().forEach(placement -> narrator.printDetail(describePlacement(placement)));
+        federation
+                .placements()
+                .forEach(placement -> narrator.printDetail(describePlacement(placement)));
         checks.check(
                 poller.until(FAILOVER_TIMEOUT, () -> federation.readiness().isComplete()),
-                "the shop has recovered" + elapsedSince(poweredOffAt) + ": " + federation.readiness().describe());
+                "the shop has recovered"
+                        + elapsedSince(poweredOffAt)
+                        + ": "
+                        + federation.readiness().describe());
         after.ifPresent(primary -> compareJournals(before, primary));
         return after;
     }
 
-    /**
- * Checks that the new primary started from an exact prefix of the old primary's journal.
- */
+    /** Checks that the new primary started from an exact prefix of the old primary's journal. */
     private void compareJournals(Primary before, Primary after) {
         JournalCheck oldJournal = world.journal(before.member());
         JournalCheck currentJournal = world.journal(after.member());
@@ -153,14 +184,23 @@ final class OutageStory {
                 replicated.lastSequence() > 0 && oldJournal.startsWith(replicated),
                 "the replicated journal matches the old primary's, line for line");
         narrator.printStep(
-                "        " + replicated.lastSequence() + " lines were replicated; " + (oldJournal.lastSequence() - replicated.lastSequence()) + " were written after the last complete snapshot");
+                "        "
+                        + replicated.lastSequence()
+                        + " lines were replicated; "
+                        + (oldJournal.lastSequence() - replicated.lastSequence())
+                        + " were written after the last complete snapshot");
         narrator.printStep("        " + federation.latestDatabaseEvent("Failover"));
         checks.check(
-                currentJournal.lastSequence() > replicated.lastSequence() && currentJournal.isValid(),
-                after.member() + " continues the journal without a gap, in epoch " + after.epoch() + describeProblems(currentJournal.problems()));
+                currentJournal.lastSequence() > replicated.lastSequence()
+                        && currentJournal.isValid(),
+                after.member()
+                        + " continues the journal without a gap, in epoch "
+                        + after.epoch()
+                        + describeProblems(currentJournal.problems()));
     }
 
-    private Optional<Primary> checkFailback(Primary before, Primary interim) throws InterruptedException {
+    private Optional<Primary> checkFailback(Primary before, Primary interim)
+            throws InterruptedException {
         ClusterName originalMember = before.member();
         narrator.printHeading("Power returns to " + originalMember);
         world.restart(originalMember);
@@ -169,7 +209,12 @@ final class OutageStory {
                 poller.until(FAILBACK_TIMEOUT, () -> federation.isReady(originalMember)),
                 originalMember + " is Ready" + elapsedSince(restartedAt));
         Optional<Primary> after =
-                poller.await(FAILBACK_TIMEOUT, () -> currentPrimary().filter(candidate -> candidate.member().equals(originalMember)));
+                poller.await(
+                        FAILBACK_TIMEOUT,
+                        () ->
+                                currentPrimary()
+                                        .filter(candidate ->
+                                                candidate.member().equals(originalMember)));
         checks.check(after.isPresent(), "the database has failed back" + elapsedSince(restartedAt));
         if (after.isEmpty()) {
             return after;
@@ -184,15 +229,24 @@ final class OutageStory {
                         FAILBACK_TIMEOUT,
                         () -> {
                             JournalCheck currentJournal = world.journal(originalMember);
-                            return currentJournal.lastSequence() > interimJournal.lastSequence() && currentJournal.startsWith(interimJournal);
+                            return currentJournal.lastSequence() > interimJournal.lastSequence()
+                                    && currentJournal.startsWith(interimJournal);
                         }),
-                "no data is lost: all " + interimJournal.lastSequence() + " lines from " + interim.member() + " are present, and writes continue");
+                "no data is lost: all "
+                        + interimJournal.lastSequence()
+                        + " lines from "
+                        + interim.member()
+                        + " are present, and writes continue");
         checks.check(
                 world.journal(originalMember).isValid(),
-                "the journal is intact" + describeProblems(world.journal(originalMember).problems()));
+                "the journal is intact"
+                        + describeProblems(world.journal(originalMember).problems()));
         checks.check(
                 poller.until(FAILBACK_TIMEOUT, () -> resolvesTo(originalMember)),
-                "DNS answers include the cluster again" + elapsedSince(restartedAt) + ": " + world.resolve(FRONTEND_HOSTNAME));
+                "DNS answers include the cluster again"
+                        + elapsedSince(restartedAt)
+                        + ": "
+                        + world.resolve(FRONTEND_HOSTNAME));
         return after;
     }
 
@@ -207,43 +261,61 @@ final class OutageStory {
         long lastSequence = world.journal(pausedMember).lastSequence();
         narrator.printStep("the cluster is frozen at journal line " + lastSequence);
         Optional<Primary> after =
-                poller.await(FAILOVER_TIMEOUT, () -> currentPrimary().filter(candidate -> !candidate.member().equals(pausedMember)));
+                poller.await(
+                        FAILOVER_TIMEOUT,
+                        () ->
+                                currentPrimary()
+                                        .filter(candidate ->
+                                                !candidate.member().equals(pausedMember)));
         checks.check(after.isPresent(), "the database has a new primary" + elapsedSince(pausedAt));
         if (after.isEmpty()) {
             return;
         }
-        narrator.printStep(after.get().member() + " is the primary in epoch " + after.get().epoch());
+        narrator.printStep(
+                after.get().member() + " is the primary in epoch " + after.get().epoch());
         narrator.printStep("        " + federation.latestDatabaseEvent("Failover"));
         long deniedBefore = world.deniedWrites(pausedMember);
         world.resume(pausedMember);
         narrator.printStep(pausedMember + " resumes and still acts as the primary");
         checks.check(
-                poller.until(FENCING_TIMEOUT, () -> world.deniedWrites(pausedMember) > deniedBefore),
-                "its writes are fenced (" + (world.deniedWrites(pausedMember) - deniedBefore) + " rejected so far)");
-        List<JournalLine> stale = world.journal(pausedMember).acceptedAfter(before.epoch(), pausedAt);
+                poller.until(
+                        FENCING_TIMEOUT, () -> world.deniedWrites(pausedMember) > deniedBefore),
+                "its writes are fenced ("
+                        + (world.deniedWrites(pausedMember) - deniedBefore)
+                        + " rejected so far)");
+        List<JournalLine> stale =
+                world.journal(pausedMember).acceptedAfter(before.epoch(), pausedAt);
         checks.check(
                 stale.isEmpty() && world.journal(pausedMember).lastSequence() == lastSequence,
-                "no further write was accepted in the old epoch " + before.epoch() + describeProblems(stale));
+                "no further write was accepted in the old epoch "
+                        + before.epoch()
+                        + describeProblems(stale));
         JournalCheck journal = world.journal(after.get().member());
         checks.check(
-                journal.isValid(), "the new primary's journal is intact" + describeProblems(journal.problems()));
+                journal.isValid(),
+                "the new primary's journal is intact" + describeProblems(journal.problems()));
     }
 
     private Optional<Primary> currentPrimary() {
         return federation
                 .database()
-                .flatMap(database -> database.status().primary().map(member -> new Primary(member, database.status().epoch())));
+                .flatMap(database ->
+                        database.status()
+                                .primary()
+                                .map(member -> new Primary(member, database.status().epoch())));
     }
 
     private boolean resolvesTo(ClusterName member) {
-        return world.resolve(FRONTEND_HOSTNAME).stream().anyMatch(address -> world.ownsAddress(member, address));
+        return world.resolve(FRONTEND_HOSTNAME).stream()
+                .anyMatch(address -> world.ownsAddress(member, address));
     }
 
     private boolean hasReplica() {
         return federation
                 .database()
                 .filter(database ->
-                        database.status().replicas().stream().anyMatch(replica -> replica.generation().value() > 0))
+                        database.status().replicas().stream()
+                                .anyMatch(replica -> replica.generation().value() > 0))
                 .isPresent();
     }
 
@@ -255,7 +327,12 @@ final class OutageStory {
     }
 
     private static String describeReplica(ProtectedApplication.Replica replica) {
-        return "replica in " + replica.member() + ": generation " + replica.generation() + ", " + replica.lagSeconds().map(lag -> lag + " s behind").orElse("lag unknown");
+        return "replica in "
+                + replica.member()
+                + ": generation "
+                + replica.generation()
+                + ", "
+                + replica.lagSeconds().map(lag -> lag + " s behind").orElse("lag unknown");
     }
 
     private static boolean isOn(Placement placement, ClusterName member) {

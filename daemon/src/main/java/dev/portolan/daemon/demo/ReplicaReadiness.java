@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The ready and desired replica counts of a set of placements, which show when the demo's shop is up.
+ * The ready and desired replica counts of a set of placements, which show when the demo's shop is
+ * up.
+ *
  * @param ready the ready replicas, counting no more in a cluster than are assigned to it
  * @param desired the desired replicas
- * @param surplus the ready replicas beyond a cluster's assignment; a move deletes them once their replacements are ready
+ * @param surplus the ready replicas beyond a cluster's assignment; a move deletes them once their
+ *     replacements are ready
  */
 record ReplicaReadiness(int ready, int desired, int surplus) {
     static ReplicaReadiness of(List<Placement> placements) {
@@ -33,15 +36,18 @@ record ReplicaReadiness(int ready, int desired, int surplus) {
         int ready = 0;
         int surplus = 0;
         for (Placement.ClusterStatus status : placement.status().clusters()) {
-            int counted = Math.min(status.ready(), assignedByCluster.getOrDefault(status.cluster(), 0));
+            int counted =
+                    Math.min(status.ready(), assignedByCluster.getOrDefault(status.cluster(), 0));
             ready += counted;
             surplus += status.ready() - counted;
         }
-        return new ReplicaReadiness(ready, Math.max(assigned, placement.spec().replicas()), surplus);
+        return new ReplicaReadiness(
+                ready, Math.max(assigned, placement.spec().replicas()), surplus);
     }
 
     private ReplicaReadiness plus(ReplicaReadiness other) {
-        return new ReplicaReadiness(ready + other.ready, desired + other.desired, surplus + other.surplus);
+        return new ReplicaReadiness(
+                ready + other.ready, desired + other.desired, surplus + other.surplus);
     }
 
     boolean isComplete() {

@@ -11,7 +11,8 @@ import java.net.Socket;
 import java.time.Duration;
 
 /**
- * The sockets of a volume agent in a simulated member, routed through the simulated network. The listener keeps its port when the member restarts, so that peers can reconnect.
+ * The sockets of a volume agent in a simulated member, routed through the simulated network. The
+ * listener keeps its port when the member restarts, so that peers can reconnect.
  */
 final class SimulatedAgentNetwork implements AgentNetwork {
     private static final int RECEIVER_PORT = 7070;

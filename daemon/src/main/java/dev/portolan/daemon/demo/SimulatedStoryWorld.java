@@ -28,7 +28,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The {@link StoryWorld} of the demo, backed by the simulated member clusters and a running DNS server.
+ * The {@link StoryWorld} of the demo, backed by the simulated member clusters and a running DNS
+ * server.
  */
 final class SimulatedStoryWorld implements StoryWorld {
     private static final String DATABASE_CLAIM = "data-orders-0";
@@ -140,7 +141,10 @@ final class SimulatedStoryWorld implements StoryWorld {
 
     @Override
     public JournalCheck journal(ClusterName member) {
-        Path file = fleet.member(member).claimDirectory(DemoFederationClient.SHOP, DATABASE_CLAIM).resolve("journal.log");
+        Path file =
+                fleet.member(member)
+                        .claimDirectory(DemoFederationClient.SHOP, DATABASE_CLAIM)
+                        .resolve("journal.log");
         if (!Files.exists(file)) {
             return JournalCheck.of(List.of());
         }

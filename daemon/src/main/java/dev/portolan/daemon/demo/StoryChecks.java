@@ -3,9 +3,7 @@ package dev.portolan.daemon.demo;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The results of the checks in {@code portolan demo --story}. Not thread-safe.
- */
+/** The results of the checks in {@code portolan demo --story}. Not thread-safe. */
 final class StoryChecks {
     private final DemoNarrator narrator;
     private final List<String> failures = new ArrayList<>();
@@ -15,9 +13,7 @@ final class StoryChecks {
         this.narrator = narrator;
     }
 
-    /**
- * Records and prints the result of a check. A failure does not stop the story.
- */
+    /** Records and prints the result of a check. A failure does not stop the story. */
     void check(boolean passed, String description) {
         if (passed) {
             passedCount++;
@@ -31,9 +27,7 @@ final class StoryChecks {
         return failures.isEmpty() && passedCount > 0;
     }
 
-    /**
- * Returns text such as {@code 14 checks passed}, or a list of the failed checks.
- */
+    /** Returns text such as {@code 14 checks passed}, or a list of the failed checks. */
     String summary() {
         return failures.isEmpty()
                 ? passedCount + " checks passed"

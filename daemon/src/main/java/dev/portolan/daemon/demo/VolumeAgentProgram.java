@@ -7,8 +7,8 @@ import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.agent.http.ApiEndpoint;
-import dev.portolan.replication.agent.http.HttpMemberVolumeApi;
 import dev.portolan.replication.agent.http.HttpLeaseApi;
+import dev.portolan.replication.agent.http.HttpMemberVolumeApi;
 import dev.portolan.simulator.MemberProgram;
 import dev.portolan.simulator.SimulatedCluster;
 
@@ -21,7 +21,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * An adapter that runs the real volume agent inside a simulated cluster. The agent fences writes to the cluster's volumes and replicates their snapshots.
+ * An adapter that runs the real volume agent inside a simulated cluster. The agent fences writes to
+ * the cluster's volumes and replicates their snapshots.
  */
 final class VolumeAgentProgram implements MemberProgram {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -33,11 +34,10 @@ final class VolumeAgentProgram implements MemberProgram {
     private Optional<AgentNetwork> network = Optional.empty(); // guarded by this
     private Optional<RunningAgent> running = Optional.empty(); // guarded by this
 
-    private record RunningAgent(VolumeAgent agent, HttpMemberVolumeApi memberApi, HttpLeaseApi leases) {}
+    private record RunningAgent(
+            VolumeAgent agent, HttpMemberVolumeApi memberApi, HttpLeaseApi leases) {}
 
-    /**
- * The URL and credentials with which the agent reaches the control cluster.
- */
+    /** The URL and credentials with which the agent reaches the control cluster. */
     record ControlAccess(URI url, String caCertificate, String token) {
         @Override
         public String toString() {
@@ -46,11 +46,16 @@ final class VolumeAgentProgram implements MemberProgram {
     }
 
     /**
- * Creates the program.
- * @param dataDirectory the directory for the agent's epochs and snapshot generations; it survives a simulated power failure
- */
+     * Creates the program.
+     *
+     * @param dataDirectory the directory for the agent's epochs and snapshot generations; it
+     *     survives a simulated power failure
+     */
     VolumeAgentProgram(
-            ControlAccess control, Path dataDirectory, VolumeAgentOptions options, InstantSource clock) {
+            ControlAccess control,
+            Path dataDirectory,
+            VolumeAgentOptions options,
+            InstantSource clock) {
         this.control = control;
         this.dataDirectory = dataDirectory;
         this.options = options;
@@ -71,7 +76,8 @@ final class VolumeAgentProgram implements MemberProgram {
                 new HttpLeaseApi(
                         endpoint(control.url(), control.caCertificate(), control.token(), address),
                         clock);
-        AgentNetwork agentNetwork = network.orElseGet(() -> new SimulatedAgentNetwork(member, address));
+        AgentNetwork agentNetwork =
+                network.orElseGet(() -> new SimulatedAgentNetwork(member, address));
         network = Optional.of(agentNetwork);
         VolumeAgent agent =
                 VolumeAgent.start(

@@ -1,5 +1,6 @@
 /**
- * The implementation of {@code portolan demo}: control nodes, simulated member clusters and a sample shop in one process, with a scripted outage.
+ * The implementation of {@code portolan demo}: control nodes, simulated member clusters and a
+ * sample shop in one process, with a scripted outage.
  */
 @NullMarked
 package dev.portolan.daemon.demo;

@@ -11,14 +11,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A check of the agent's Deployment in a member cluster, which explains why the agent is not running.
+ * A check of the agent's Deployment in a member cluster, which explains why the agent is not
+ * running.
  */
 final class AgentRollout {
     private AgentRollout() {}
 
     /**
- * Returns the reason why the rollout is incomplete, from the Deployment's or pods' status; empty once it is complete.
- */
+     * Returns the reason why the rollout is incomplete, from the Deployment's or pods' status;
+     * empty once it is complete.
+     */
     static Optional<String> findBlocker(ClusterClient cluster) {
         Optional<Document> deployment = cluster.get(MemberManifests.AGENT);
         if (deployment.isEmpty()) {

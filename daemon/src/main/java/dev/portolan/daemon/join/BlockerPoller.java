@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A poller for the waiting steps of {@code join} and {@code unjoin}. A blocker is a message that says why a step is not finished; each distinct one is reported once.
+ * A poller for the waiting steps of {@code join} and {@code unjoin}. A blocker is a message that
+ * says why a step is not finished; each distinct one is reported once.
  */
 final class BlockerPoller {
     private static final Duration INTERVAL = Duration.ofMillis(400);
@@ -16,8 +17,8 @@ final class BlockerPoller {
     private BlockerPoller() {}
 
     /**
- * Polls until there is no blocker. Returns empty on success, or the last blocker on timeout.
- */
+     * Polls until there is no blocker. Returns empty on success, or the last blocker on timeout.
+     */
     static Optional<String> awaitCleared(
             Supplier<Optional<String>> blocker, Duration timeout, Consumer<String> progress)
             throws InterruptedException {

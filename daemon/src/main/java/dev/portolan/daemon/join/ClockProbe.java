@@ -6,7 +6,8 @@ import dev.portolan.model.resource.Document;
 import java.time.Instant;
 
 /**
- * A request that reads an API server's clock: a dry-run create, whose response carries a {@code creationTimestamp}.
+ * A request that reads an API server's clock: a dry-run create, whose response carries a {@code
+ * creationTimestamp}.
  */
 final class ClockProbe {
     static final String PATH = "api/v1/namespaces/portolan-system/configmaps?dryRun=All";

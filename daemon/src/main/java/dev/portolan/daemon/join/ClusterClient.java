@@ -31,7 +31,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The command line's client for one member cluster. Blocking and thread-safe. A request that is rejected or times out throws {@link MemberException} with the API server's message, if there is one.
+ * The command line's client for one member cluster. Blocking and thread-safe. A request that is
+ * rejected or times out throws {@link MemberException} with the API server's message, if there is
+ * one.
  */
 public final class ClusterClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -76,16 +78,12 @@ public final class ClusterClient implements AutoCloseable {
         return connection;
     }
 
-    /**
- * Returns the API server's URL, without a trailing slash.
- */
+    /** Returns the API server's URL, without a trailing slash. */
     String server() {
         return connection.client().getMasterUrl().toString().replaceAll("/+$", "");
     }
 
-    /**
- * Returns the kubeconfig's CA certificate as PEM; empty if it uses the system trust store.
- */
+    /** Returns the kubeconfig's CA certificate as PEM; empty if it uses the system trust store. */
     Optional<String> authority() {
         return Optional.ofNullable(connection.client().getConfiguration().getCaCertData())
                 .map(data -> new String(Base64.getMimeDecoder().decode(data), UTF_8));
@@ -129,9 +127,7 @@ public final class ClusterClient implements AutoCloseable {
         return send("POST " + path, "POST", path, "application/json", body);
     }
 
-    /**
- * Deletes an object and its dependents. Does nothing if the object does not exist.
- */
+    /** Deletes an object and its dependents. Does nothing if the object does not exist. */
     void delete(ResourceKey key) {
         MemberApi.Response response =
                 connection
@@ -151,7 +147,9 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     private Document send(String action, String method, String path, String type, Document body) {
-        return connection.api().requireSuccess(action, connection.api().send(method, path, type, body));
+        return connection
+                .api()
+                .requireSuccess(action, connection.api().send(method, path, type, body));
     }
 
     private String path(ResourceKey key) {

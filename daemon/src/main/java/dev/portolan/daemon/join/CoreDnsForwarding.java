@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The change to a member's CoreDNS that forwards {@code clusterset.local} to Portolan. {@code join} applies it and {@code unjoin} reverts it.
+ * The change to a member's CoreDNS that forwards {@code clusterset.local} to Portolan. {@code join}
+ * applies it and {@code unjoin} reverts it.
  */
 final class CoreDnsForwarding {
     private static final Namespace KUBE_SYSTEM = Namespace.of("kube-system");
@@ -33,9 +34,7 @@ final class CoreDnsForwarding {
         this.cluster = cluster;
     }
 
-    /**
- * Returns instructions for making the change manually.
- */
+    /** Returns instructions for making the change manually. */
     static String instructions(List<String> resolvers) {
         return "Add this server block to the Corefile of the cluster DNS (usually `kubectl -n"
                 + " kube-system edit configmap coredns`):\n"
@@ -46,8 +45,9 @@ final class CoreDnsForwarding {
     }
 
     /**
- * Configures the forwarding. Returns empty on success, or the reason why the user must do it manually.
- */
+     * Configures the forwarding. Returns empty on success, or the reason why the user must do it
+     * manually.
+     */
     Optional<String> forwardTo(List<String> resolvers) {
         try {
             Optional<Document> main =
@@ -61,7 +61,8 @@ final class CoreDnsForwarding {
                     .flatMap(found -> found.textMap("data").values().stream())
                     .anyMatch(CorefileEdit::servesZoneAlready)) {
                 return Optional.of(
-                        "its configuration already mentions clusterset.local; remove those lines unless they forward to Portolan");
+                        "its configuration already mentions clusterset.local; remove those lines"
+                                + " unless they forward to Portolan");
             }
             String block = CorefileEdit.block(corefile, resolvers);
             if (CorefileEdit.importsCustomServers(corefile)) {
@@ -72,7 +73,10 @@ final class CoreDnsForwarding {
                 write(main.get(), CorefileEdit.withBlock(corefile, block));
             }
             rollOut(
-                    cluster.get(CorefileEdit.importsCustomServers(corefile) ? CUSTOM_CONFIG_MAP : MAIN_CONFIG_MAP)
+                    cluster.get(
+                                    CorefileEdit.importsCustomServers(corefile)
+                                            ? CUSTOM_CONFIG_MAP
+                                            : MAIN_CONFIG_MAP)
                             .orElseThrow()
                             .text("metadata", "resourceVersion"));
             return Optional.empty();
@@ -84,16 +88,17 @@ final class CoreDnsForwarding {
         }
     }
 
-    /**
- * Removes the forwarding server block, if present.
- */
+    /** Removes the forwarding server block, if present. */
     void restore() {
-        if (cluster.get(CUSTOM_CONFIG_MAP).filter(custom -> custom.has("data", CUSTOM_FILE)).isPresent()) {
-            cluster.patch(CUSTOM_CONFIG_MAP, patch -> patch.withObject("/data").putNull(CUSTOM_FILE));
+        if (cluster.get(CUSTOM_CONFIG_MAP)
+                .filter(custom -> custom.has("data", CUSTOM_FILE))
+                .isPresent()) {
+            cluster.patch(
+                    CUSTOM_CONFIG_MAP, patch -> patch.withObject("/data").putNull(CUSTOM_FILE));
         }
         cluster.get(MAIN_CONFIG_MAP)
-                .ifPresent(
-                        main -> write(main, CorefileEdit.withoutBlock(main.text("data", "Corefile"))));
+                .ifPresent(main ->
+                        write(main, CorefileEdit.withoutBlock(main.text("data", "Corefile"))));
         rollOut(null);
     }
 
@@ -112,8 +117,9 @@ final class CoreDnsForwarding {
     }
 
     /**
- * Triggers a rolling restart of CoreDNS unless it already runs with this version of its ConfigMap. Otherwise it would take up to two minutes to reload the mounted ConfigMap.
- */
+     * Triggers a rolling restart of CoreDNS unless it already runs with this version of its
+     * ConfigMap. Otherwise it would take up to two minutes to reload the mounted ConfigMap.
+     */
     private void rollOut(@Nullable String version) {
         String annotation = "portolan.dev/corefile-version";
         cluster.get(DEPLOYMENT)

@@ -5,7 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Text edits of a Corefile that add and remove the server block that forwards {@code clusterset.local} to Portolan.
+ * Text edits of a Corefile that add and remove the server block that forwards {@code
+ * clusterset.local} to Portolan.
  */
 final class CorefileEdit {
     private static final String BEGIN = "# BEGIN portolan join";
@@ -49,8 +50,9 @@ final class CorefileEdit {
     }
 
     /**
- * Returns true if the zone appears outside the managed block. CoreDNS fails to start with two blocks for one zone.
- */
+     * Returns true if the zone appears outside the managed block. CoreDNS fails to start with two
+     * blocks for one zone.
+     */
     static boolean servesZoneAlready(String corefile) {
         return ZONE.matcher(withoutBlock(corefile)).find();
     }

@@ -8,9 +8,7 @@ import dev.portolan.model.cluster.ClusterName;
  * @param fix the action that resolves the finding; empty if the check passed
  */
 public record DoctorFinding(String check, Result result, String message, String fix) {
-    /**
- * The outcome of a check. Only {@link #FAILED} makes the command fail.
- */
+    /** The outcome of a check. Only {@link #FAILED} makes the command fail. */
     public enum Result {
         OK,
         WARNING,

@@ -35,7 +35,9 @@ final class JoinAddresses {
             return controlNode(server.getHost(), server);
         }
         String errorMessage =
-                "cannot determine the address at which the member reaches " + server + "; set it with --control-address";
+                "cannot determine the address at which the member reaches "
+                        + server
+                        + "; set it with --control-address";
         if (nodeAddresses.isEmpty()) {
             throw new ClientException(errorMessage);
         }

@@ -32,14 +32,16 @@ public final class JoinOptions {
             names = "--endpoint",
             paramLabel = "URL",
             description =
-                    "The URL at which the control nodes reach the member's API server (default: from --member-kubeconfig).")
+                    "The URL at which the control nodes reach the member's API server (default:"
+                            + " from --member-kubeconfig).")
     Optional<String> endpoint = Optional.empty();
 
     @Option(
             names = "--control-address",
             paramLabel = "HOST[:PORT]",
             description =
-                    "The address at which the member reaches a control node; repeat it for each node (default: the server of --kubeconfig).")
+                    "The address at which the member reaches a control node; repeat it for each"
+                            + " node (default: the server of --kubeconfig).")
     List<String> controlAddresses = new ArrayList<>();
 
     @Option(
@@ -80,7 +82,9 @@ public final class JoinOptions {
     @Option(
             names = "--pod-network",
             paramLabel = "NAME",
-            description = "The name of the member's pod network. Members in the same pod network reach each other's pod IPs directly.")
+            description =
+                    "The name of the member's pod network. Members in the same pod network reach"
+                            + " each other's pod IPs directly.")
     Optional<String> podNetwork = Optional.empty();
 
     @Option(

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
-import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -19,12 +19,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The planning step of {@code portolan join}. It computes the objects to write, and rejects a join that would damage a federation. It changes nothing.
+ * The planning step of {@code portolan join}. It computes the objects to write, and rejects a join
+ * that would damage a federation. It changes nothing.
  */
 final class JoinPlanner {
     /**
- * The endpoint of a member in pull mode. Every API server's certificate includes this name, and the agent chooses the actual address.
- */
+     * The endpoint of a member in pull mode. Every API server's certificate includes this name, and
+     * the agent chooses the actual address.
+     */
     private static final String IN_CLUSTER_ENDPOINT = "https://kubernetes.default.svc";
 
     /**
@@ -47,15 +49,19 @@ final class JoinPlanner {
     private final Optional<MemberCluster> existing;
 
     /**
- * Creates a planner.
- * @throws ClientException if the name belongs to another cluster, or the cluster has joined under another name or federation
- */
+     * Creates a planner.
+     *
+     * @throws ClientException if the name belongs to another cluster, or the cluster has joined
+     *     under another name or federation
+     */
     JoinPlanner(ClusterName name, JoinOptions options, ObservedState observed) {
         this.name = name;
         this.options = options;
         this.observed = observed;
         existing =
-                observed.members().stream().filter(member -> member.name().equals(name)).findFirst();
+                observed.members().stream()
+                        .filter(member -> member.name().equals(name))
+                        .findFirst();
         checkIdentity();
     }
 
@@ -79,7 +85,9 @@ final class JoinPlanner {
                                 .formatted(name, name));
             }
         }
-        if (observed.installed().isPresent() && previousInstallation().isEmpty() && !options.adopt) {
+        if (observed.installed().isPresent()
+                && previousInstallation().isEmpty()
+                && !options.adopt) {
             MemberInstallation other = observed.installed().get();
             throw new ClientException(
                     "this cluster is the member %s of another federation at %s; unjoin it there, or use --adopt if that control cluster is lost"
@@ -116,7 +124,9 @@ final class JoinPlanner {
                         .orElseGet(() -> controlNodes(control.server()));
         List<String> resolvers =
                 options.resolvers.isEmpty()
-                        ? previousInstallation().map(MemberInstallation::chosenResolvers).orElse(List.of())
+                        ? previousInstallation()
+                                .map(MemberInstallation::chosenResolvers)
+                                .orElse(List.of())
                         : options.resolvers.stream().map(JoinAddresses::resolver).toList();
         String image =
                 options.image
@@ -151,7 +161,8 @@ final class JoinPlanner {
                     options.labels.forEach(
                             (key, value) -> root.withObject("/metadata/labels").put(key, value));
                     if (options.adopt) {
-                        root.withObject("/metadata/annotations").put(WorkloadAdoption.ANNOTATION, "true");
+                        root.withObject("/metadata/annotations")
+                                .put(WorkloadAdoption.ANNOTATION, "true");
                     }
                     ObjectNode spec =
                             root.withObject("/spec")
@@ -161,7 +172,10 @@ final class JoinPlanner {
                     spec.withObject("/credentialsRef")
                             .put("namespace", secret.namespace().name())
                             .put("name", secret.name());
-                    choose(options.provider, MemberCluster.Spec::provider, observed.nodes().provider())
+                    choose(
+                                    options.provider,
+                                    MemberCluster.Spec::provider,
+                                    observed.nodes().provider())
                             .ifPresent(provider -> spec.put("provider", provider));
                     choose(options.region, MemberCluster.Spec::region, observed.nodes().region())
                             .ifPresent(region -> spec.put("region", region));
@@ -173,11 +187,10 @@ final class JoinPlanner {
                 });
     }
 
-/**
- * Returns the settings of an earlier join to this same federation.
- */
+    /** Returns the settings of an earlier join to this same federation. */
     private Optional<MemberInstallation> previousInstallation() {
-        return observed.installed().filter(earlier -> earlier.federation().equals(observed.federation()));
+        return observed.installed()
+                .filter(earlier -> earlier.federation().equals(observed.federation()));
     }
 
     private ConnectionMode mode() {
@@ -204,8 +217,9 @@ final class JoinPlanner {
     }
 
     /**
- * Returns the networks that identify the member's DNS clients. Detected networks that another member already has are omitted, because many clusters use the same pod subnets.
- */
+     * Returns the networks that identify the member's DNS clients. Detected networks that another
+     * member already has are omitted, because many clusters use the same pod subnets.
+     */
     private List<String> networks() {
         if (!options.networks.isEmpty()) {
             options.networks.forEach(JoinAddresses::requireNetwork);
@@ -217,9 +231,7 @@ final class JoinPlanner {
                 .toList();
     }
 
-    /**
- * Returns the first value that is set: the option, the stored value, or the detected value.
- */
+    /** Returns the first value that is set: the option, the stored value, or the detected value. */
     private Optional<String> choose(
             Optional<String> option, Function<MemberCluster.Spec, String> stored, String detected) {
         return Stream.of(

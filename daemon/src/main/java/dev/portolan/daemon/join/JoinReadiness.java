@@ -10,19 +10,23 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The last step of {@code portolan join}: waiting for the member, its agent and cross-cluster DNS to work.
+ * The last step of {@code portolan join}: waiting for the member, its agent and cross-cluster DNS
+ * to work.
  */
 record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<String> progress) {
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(45);
 
     /**
- * Waits until the member and its agent are Ready.
- * @throws ClientException on timeout
- */
+     * Waits until the member and its agent are Ready.
+     *
+     * @throws ClientException on timeout
+     */
     void awaitAgent(Duration timeout) throws InterruptedException {
         Optional<String> blocker =
                 BlockerPoller.awaitCleared(
-                        () -> AgentRollout.findBlocker(cluster).or(this::notReadyReason), timeout, progress);
+                        () -> AgentRollout.findBlocker(cluster).or(this::notReadyReason),
+                        timeout,
+                        progress);
         if (blocker.isPresent()) {
             throw new ClientException(
                     "the join is not complete after "
@@ -34,8 +38,9 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
     }
 
     /**
- * Waits until {@code clusterset.local} resolves in the member. A timeout is only a warning, because the member can run workloads without it.
- */
+     * Waits until {@code clusterset.local} resolves in the member. A timeout is only a warning,
+     * because the member can run workloads without it.
+     */
     void awaitDns() throws InterruptedException {
         progress.accept(
                 BlockerPoller.awaitCleared(this::dnsError, DNS_TIMEOUT, _ -> {})

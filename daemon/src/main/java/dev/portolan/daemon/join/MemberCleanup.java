@@ -23,18 +23,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The cleanup of {@code portolan unjoin}, which removes a federation's objects and agent from a cluster. Every step is idempotent.
+ * The cleanup of {@code portolan unjoin}, which removes a federation's objects and agent from a
+ * cluster. Every step is idempotent.
  */
 record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<String> progress) {
-    /**
- * Types whose deletion would destroy data, or objects that Portolan does not own.
- */
+    /** Types whose deletion would destroy data, or objects that Portolan does not own. */
     private static final Set<ResourceType> NEVER_DELETED =
             Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES, ResourceTypeResolver.CRDS);
 
     /**
- * Types that indicate the user's own objects in {@code portolan-system}. If any exist, the namespace is not deleted.
- */
+     * Types that indicate the user's own objects in {@code portolan-system}. If any exist, the
+     * namespace is not deleted.
+     */
     private static final List<ResourceType> USER_TYPES =
             List.of(
                     ResourceType.DEPLOYMENTS,
@@ -59,13 +59,16 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
     }
 
     /**
- * Deletes the propagated objects, and removes Portolan's labels and annotations from those that must stay.
- * @param orphan true to keep all objects except those that Portolan derived itself
- */
+     * Deletes the propagated objects, and removes Portolan's labels and annotations from those that
+     * must stay.
+     *
+     * @param orphan true to keep all objects except those that Portolan derived itself
+     */
     void releaseObjects(boolean orphan) {
         int deleted = 0;
         int retained = 0;
-        for (ApiCatalog.Resource resource : cluster.connection().discover().preferredVersions().values()) {
+        for (ApiCatalog.Resource resource :
+                cluster.connection().discover().preferredVersions().values()) {
             for (Document object : listPropagated(resource)) {
                 var key = new ResourceKey(resource.type(), object.namespace(), object.name());
                 if (NEVER_DELETED.contains(key.type())
@@ -90,7 +93,11 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
      */
     void uninstall() throws InterruptedException {
         new CoreDnsForwarding(cluster).restore();
-        List.of(AgentObjects.HEARTBEAT, AgentObjects.REPORT, JoinToken.SECRET, MemberInstallation.KEY)
+        List.of(
+                        AgentObjects.HEARTBEAT,
+                        AgentObjects.REPORT,
+                        JoinToken.SECRET,
+                        MemberInstallation.KEY)
                 .forEach(cluster::delete);
         List<ResourceKey> unused =
                 MemberManifests.shared().stream()
@@ -119,8 +126,9 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
     }
 
     /**
- * Detaches a StatefulSet's volume claims, so that the garbage collector does not delete them with it.
- */
+     * Detaches a StatefulSet's volume claims, so that the garbage collector does not delete them
+     * with it.
+     */
     private void retainClaims(ResourceKey key, Document object) {
         if (!key.type().equals(ResourceType.STATEFUL_SETS)) {
             return;
@@ -155,13 +163,14 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
     }
 
     /**
- * Lists the objects that this federation propagated. Controllers copy the federation's label to their children, so objects with an owner or without a content digest are excluded.
- */
+     * Lists the objects that this federation propagated. Controllers copy the federation's label to
+     * their children, so objects with an owner or without a content digest are excluded.
+     */
     private List<Document> listPropagated(ApiCatalog.Resource resource) {
-        MemberApi.Response probe = cluster.connection().api().get(resource.path("", "") + "?limit=1");
+        MemberApi.Response probe =
+                cluster.connection().api().get(resource.path("", "") + "?limit=1");
         if (!probe.isSuccess()) {
-            if (!Set.of(403, 404, 405)
-                    .contains(probe.code())) { // forbidden or not listable
+            if (!Set.of(403, 404, 405).contains(probe.code())) { // forbidden or not listable
                 progress.accept(
                         "warning: " + resource.type() + " were not cleaned up: " + probe.message());
             }
@@ -169,7 +178,10 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
         }
         return cluster
                 .connection()
-                .list(resource.type(), Namespace.NONE, Map.of(ManagedMetadata.FEDERATION, federationUid))
+                .list(
+                        resource.type(),
+                        Namespace.NONE,
+                        Map.of(ManagedMetadata.FEDERATION, federationUid))
                 .stream()
                 .filter(object ->
                         federationUid.equals(object.labels().get(ManagedMetadata.FEDERATION))
@@ -180,7 +192,11 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
 
     private static void removeOwnershipMetadata(ObjectNode patch) {
         patch.withObject("/metadata/labels").putNull(ManagedMetadata.FEDERATION);
-        List.of(ManagedMetadata.CONTENT_DIGEST, ManagedMetadata.REVISION, ManagedMetadata.SHARE, ManagedMetadata.TERM)
+        List.of(
+                        ManagedMetadata.CONTENT_DIGEST,
+                        ManagedMetadata.REVISION,
+                        ManagedMetadata.SHARE,
+                        ManagedMetadata.TERM)
                 .forEach(patch.withObject("/metadata/annotations")::putNull);
     }
 }

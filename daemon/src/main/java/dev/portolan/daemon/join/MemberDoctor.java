@@ -12,13 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * The checks of {@code portolan doctor}. They change nothing in any cluster.
- */
+/** The checks of {@code portolan doctor}. They change nothing in any cluster. */
 public final class MemberDoctor {
     /**
- * The tolerated skew. Kubernetes timestamps have a resolution of one second, and each reading takes a round trip.
- */
+     * The tolerated skew. Kubernetes timestamps have a resolution of one second, and each reading
+     * takes a round trip.
+     */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(2);
 
     private static final int MAX_LISTED = 5;
@@ -33,11 +32,14 @@ public final class MemberDoctor {
     }
 
     /**
- * Runs all checks for one member.
- * @param admin a client with the user's credentials; if empty, the member's stored credentials are used
- */
+     * Runs all checks for one member.
+     *
+     * @param admin a client with the user's credentials; if empty, the member's stored credentials
+     *     are used
+     */
     public List<DoctorFinding> examine(MemberCluster member, Optional<ClusterClient> admin) {
-        List<DoctorFinding> findings = new ArrayList<>(new MemberStatusChecks(member, members).findings());
+        List<DoctorFinding> findings =
+                new ArrayList<>(new MemberStatusChecks(member, members).findings());
         String fix =
                 "run `portolan doctor "
                         + member.name()
@@ -52,13 +54,15 @@ public final class MemberDoctor {
                                 fix));
             } else {
                 findings.add(
-                        checkPermissions(member, PermissionCheck.missing(cluster, admin.isEmpty())));
+                        checkPermissions(
+                                member, PermissionCheck.missing(cluster, admin.isEmpty())));
                 findings.add(
                         checkClock(
                                 registry.now(),
                                 ClockProbe.read(cluster.post(ClockProbe.PATH, ClockProbe.REQUEST)),
                                 registry.now()));
-                findings.add(checkNetworks(member, NodeTopology.of(cluster.list(ResourceType.NODES))));
+                findings.add(
+                        checkNetworks(member, NodeTopology.of(cluster.list(ResourceType.NODES))));
                 AgentRollout.findBlocker(cluster)
                         .ifPresent(blocker ->
                                 findings.add(
@@ -68,7 +72,8 @@ public final class MemberDoctor {
                                                 DoctorFinding.rejoinAdvice(member.name()))));
             }
         } catch (MemberException | ClientException e) {
-            findings.add(DoctorFinding.skipped("other checks", String.valueOf(e.getMessage()), fix));
+            findings.add(
+                    DoctorFinding.skipped("other checks", String.valueOf(e.getMessage()), fix));
         }
         return findings;
     }
@@ -84,8 +89,9 @@ public final class MemberDoctor {
     }
 
     /**
- * Compares a member's clock with two readings of the control node's clock, taken before and after it.
- */
+     * Compares a member's clock with two readings of the control node's clock, taken before and
+     * after it.
+     */
     static DoctorFinding checkClock(Instant before, Instant member, Instant after) {
         boolean ahead = member.isAfter(after);
         Duration skew = ahead ? Duration.between(after, member) : Duration.between(member, before);
@@ -109,7 +115,9 @@ public final class MemberDoctor {
                 ? DoctorFinding.ok("networks", "spec.networks covers every node and pod subnet")
                 : DoctorFinding.warning(
                         "networks",
-                        "DNS queries from " + abbreviate(uncovered) + " would not count as this member's",
+                        "DNS queries from "
+                                + abbreviate(uncovered)
+                                + " would not count as this member's",
                         "unless NAT hides these addresses, add them to spec.networks of the"
                                 + " MemberCluster");
     }

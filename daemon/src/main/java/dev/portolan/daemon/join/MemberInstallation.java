@@ -51,9 +51,7 @@ record MemberInstallation(
                 : chosenResolvers;
     }
 
-    /**
- * Reads the settings from a cluster; empty if no join has been started there.
- */
+    /** Reads the settings from a cluster; empty if no join has been started there. */
     static Optional<MemberInstallation> findIn(ClusterClient cluster) {
         try {
             return cluster.get(KEY).map(MemberInstallation::read);

@@ -102,10 +102,11 @@ public final class MemberJoin {
     }
 
     /**
- * Installs the agent, registers the member, and waits until both are Ready.
- * @param progress receives a line for each step
- * @throws ClientException on timeout; the message says what is still pending
- */
+     * Installs the agent, registers the member, and waits until both are Ready.
+     *
+     * @param progress receives a line for each step
+     * @throws ClientException on timeout; the message says what is still pending
+     */
     public void run(Duration timeout, Consumer<String> progress) throws InterruptedException {
         progress.accept(
                 "found %s: region %s, zones %s, networks %s"
@@ -164,8 +165,9 @@ public final class MemberJoin {
     }
 
     /**
- * Sets up push mode by storing a new ServiceAccount token in the control cluster. The user's own credentials are never stored.
- */
+     * Sets up push mode by storing a new ServiceAccount token in the control cluster. The user's
+     * own credentials are never stored.
+     */
     private void storeToken() {
         MemberManifests.pullOnly().forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
         cluster.delete(JoinToken.SECRET);
@@ -180,8 +182,9 @@ public final class MemberJoin {
     }
 
     /**
- * Sets up pull mode by giving the agent a join token. Restarts a running agent, because it reads the token and the control cluster's CA certificate only at startup.
- */
+     * Sets up pull mode by giving the agent a join token. Restarts a running agent, because it
+     * reads the token and the control cluster's CA certificate only at startup.
+     */
     private void installJoinToken() {
         ResourceKey secret = MemberRegistry.secretOf(installation.member());
         if (!planner.staysInPullMode()) {

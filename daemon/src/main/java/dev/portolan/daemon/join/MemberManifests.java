@@ -34,8 +34,9 @@ final class MemberManifests {
     private MemberManifests() {}
 
     /**
- * Returns the namespace and the CRDs. A join leaves them untouched if another tool created them.
- */
+     * Returns the namespace and the CRDs. A join leaves them untouched if another tool created
+     * them.
+     */
     static List<Document> shared() {
         return Stream.concat(
                         Stream.of(object("v1", "Namespace", NAMESPACE)),
@@ -44,9 +45,7 @@ final class MemberManifests {
                 .toList();
     }
 
-    /**
- * Returns the objects that only Portolan uses, in apply order.
- */
+    /** Returns the objects that only Portolan uses, in apply order. */
     static List<Document> owned(MemberInstallation installation) {
         List<Document> objects = new ArrayList<>(List.of(installation.toConfigMap()));
         objects.addAll(access());
@@ -61,16 +60,15 @@ final class MemberManifests {
         return objects.stream().map(MemberManifests::labelled).toList();
     }
 
-/**
- * Returns the ServiceAccount and RBAC objects with which the control cluster manages the member.
- */
+    /**
+     * Returns the ServiceAccount and RBAC objects with which the control cluster manages the
+     * member.
+     */
     static List<Document> access() {
         return loadResource("access.yaml");
     }
 
-/**
- * Returns the objects that only pull mode needs.
- */
+    /** Returns the objects that only pull mode needs. */
     static List<Document> pullOnly() {
         return loadResource("pull.yaml");
     }

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The command line's access to the MemberClusters and their Secrets in the control cluster. A failed request throws {@link ClientException}.
+ * The command line's access to the MemberClusters and their Secrets in the control cluster. A
+ * failed request throws {@link ClientException}.
  */
 public final class MemberRegistry {
     private final ControlClient control;
@@ -49,9 +50,7 @@ public final class MemberRegistry {
                                         + "; `portolan status` lists the members"));
     }
 
-    /**
- * Returns the name of the member with this cluster ID, if any.
- */
+    /** Returns the name of the member with this cluster ID, if any. */
     Optional<ClusterName> findByClusterId(String clusterId) {
         return members().stream()
                 .filter(member -> member.status().clusterId().equals(clusterId))
@@ -124,9 +123,7 @@ public final class MemberRegistry {
         }
     }
 
-    /**
- * Returns the key of the credentials Secret that {@code join} creates for a member.
- */
+    /** Returns the key of the credentials Secret that {@code join} creates for a member. */
     static ResourceKey secretOf(ClusterName member) {
         return new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "member-" + member);
     }

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The checks of {@code portolan doctor} that need only the MemberCluster objects, and no connection to the member.
+ * The checks of {@code portolan doctor} that need only the MemberCluster objects, and no connection
+ * to the member.
  */
 record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) {
     List<DoctorFinding> findings() {
@@ -43,7 +44,8 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
         if (member.isAgentReady()) {
             findings.add(DoctorFinding.ok("agent", "its heartbeat is fresh"));
             findings.add(checkDns());
-            otherMembers().filter(MemberCluster::isServing)
+            otherMembers()
+                    .filter(MemberCluster::isServing)
                     .flatMap(other -> LatencyPeer.of(other).stream())
                     .map(this::checkReachability)
                     .forEach(findings::add);
@@ -76,11 +78,13 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
 
     private DoctorFinding checkTraffic() {
         List<ClusterName> outsidePodNetwork =
-                otherMembers().filter(other -> !other.sharesPodNetworkWith(member))
+                otherMembers()
+                        .filter(other -> !other.sharesPodNetworkWith(member))
                         .map(MemberCluster::name)
                         .toList();
         return outsidePodNetwork.isEmpty() || member.spec().gateway().isPresent()
-                ? DoctorFinding.ok("traffic", "its services are reachable through a pod network or a gateway")
+                ? DoctorFinding.ok(
+                        "traffic", "its services are reachable through a pod network or a gateway")
                 : DoctorFinding.warning(
                         "traffic",
                         "it has no gateway, and shares no pod network with " + outsidePodNetwork,

@@ -33,9 +33,10 @@ public record MemberUnjoin(
     }
 
     /**
- * Drains the member, unregisters it, and cleans it up.
- * @throws ClientException before any change, if the kubeconfig points to a different cluster
- */
+     * Drains the member, unregisters it, and cleans it up.
+     *
+     * @throws ClientException before any change, if the kubeconfig points to a different cluster
+     */
     public void run(Evacuation evacuation) throws InterruptedException {
         Optional<MemberCluster> member =
                 admin.isPresent() ? registry.find(name) : Optional.of(registry.require(name));

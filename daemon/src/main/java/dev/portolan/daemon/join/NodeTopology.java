@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * A cluster's location and addresses, derived from its Node objects.
+ *
  * @param provider the scheme of {@code spec.providerID}; empty if the nodes have none
  * @param region the most frequent region label; empty if the nodes have none
  * @param addresses the nodes' IP addresses

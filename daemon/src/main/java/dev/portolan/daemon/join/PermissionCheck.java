@@ -13,7 +13,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * A check, with SubjectAccessReviews, that the control cluster still has every permission in a member that {@code join} grants.
+ * A check, with SubjectAccessReviews, that the control cluster still has every permission in a
+ * member that {@code join} grants.
  */
 final class PermissionCheck {
     private static final int CONCURRENT_REVIEWS = 16;
@@ -39,9 +40,10 @@ final class PermissionCheck {
     private PermissionCheck() {}
 
     /**
- * Returns the permissions that the member denies.
- * @param asControlCluster true if the client has the control cluster's own credentials
- */
+     * Returns the permissions that the member denies.
+     *
+     * @param asControlCluster true if the client has the control cluster's own credentials
+     */
     static List<Permission> missing(ClusterClient cluster, boolean asControlCluster) {
         return MemberManifests.access().stream()
                 .flatMap(role ->

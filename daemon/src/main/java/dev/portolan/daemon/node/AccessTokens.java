@@ -1,8 +1,8 @@
 package dev.portolan.daemon.node;
 
 import dev.portolan.api.security.BearerTokens;
-import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.PrivateFiles;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.config.PortolanConfig;
 
 import java.io.IOException;
@@ -15,16 +15,20 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The static bearer tokens that a control node accepts. They come from {@code api.tokens}. If that setting is empty, the node uses one administrator token, which it creates as {@code admin.token} in the data directory.
+ * The static bearer tokens that a control node accepts. They come from {@code api.tokens}. If that
+ * setting is empty, the node uses one administrator token, which it creates as {@code admin.token}
+ * in the data directory.
+ *
  * @param adminToken the administrator token; empty if {@code api.tokens} is set
  */
 public record AccessTokens(BearerTokens tokens, Optional<String> adminToken) {
     private static final int TOKEN_BYTES = 32;
 
     /**
- * Reads the token files, and creates {@code admin.token} if it is needed and missing.
- * @throws IOException if a token file cannot be read or written
- */
+     * Reads the token files, and creates {@code admin.token} if it is needed and missing.
+     *
+     * @throws IOException if a token file cannot be read or written
+     */
     public static AccessTokens read(PortolanConfig config, RandomGenerator random)
             throws IOException {
         Map<String, UserIdentity> identities = new HashMap<>();
@@ -36,13 +40,15 @@ public record AccessTokens(BearerTokens tokens, Optional<String> adminToken) {
         if (!identities.isEmpty()) {
             return new AccessTokens(new BearerTokens(identities), Optional.empty());
         }
-        String adminToken = readOrCreateAdminToken(config.node().dataDir().resolve("admin.token"), random);
+        String adminToken =
+                readOrCreateAdminToken(config.node().dataDir().resolve("admin.token"), random);
         return new AccessTokens(
                 new BearerTokens(Map.of(adminToken, UserIdentity.administrator("admin"))),
                 Optional.of(adminToken));
     }
 
-    private static String readOrCreateAdminToken(Path file, RandomGenerator random) throws IOException {
+    private static String readOrCreateAdminToken(Path file, RandomGenerator random)
+            throws IOException {
         if (Files.exists(file)) {
             return Files.readString(file).strip();
         }

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A stack of started components, closed in reverse order. If one fails to close, the failure is logged and the rest are still closed. Thread-safe.
+ * A stack of started components, closed in reverse order. If one fails to close, the failure is
+ * logged and the rest are still closed. Thread-safe.
  */
 public final class ComponentLifecycle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ComponentLifecycle.class);
@@ -24,8 +25,9 @@ public final class ComponentLifecycle implements AutoCloseable {
     private record Component(String name, AutoCloseable closeable) {}
 
     /**
- * Takes ownership of a component and returns it. If this lifecycle is already closed, the component is closed immediately.
- */
+     * Takes ownership of a component and returns it. If this lifecycle is already closed, the
+     * component is closed immediately.
+     */
     public <T extends AutoCloseable> T add(String name, T component) {
         synchronized (components) {
             if (!closed) {
@@ -37,9 +39,7 @@ public final class ComponentLifecycle implements AutoCloseable {
         return component;
     }
 
-    /**
- * Creates a Vert.x instance that is closed with the other components.
- */
+    /** Creates a Vert.x instance that is closed with the other components. */
     public Vertx addVertx() {
         LazyVertx lazy = new LazyVertx();
         Vertx instance = lazy.get();
@@ -48,8 +48,9 @@ public final class ComponentLifecycle implements AutoCloseable {
     }
 
     /**
- * Returns a supplier that creates a Vert.x instance on first use. The instance is closed with the other components.
- */
+     * Returns a supplier that creates a Vert.x instance on first use. The instance is closed with
+     * the other components.
+     */
     public Supplier<Vertx> addLazyVertx() {
         return add("vertx", new LazyVertx());
     }
@@ -74,9 +75,10 @@ public final class ComponentLifecycle implements AutoCloseable {
     }
 
     /**
- * Registers a JVM shutdown hook that closes all components.
- * @return a latch that is released once they are closed
- */
+     * Registers a JVM shutdown hook that closes all components.
+     *
+     * @return a latch that is released once they are closed
+     */
     public CountDownLatch closeOnShutdown() {
         CountDownLatch shutdown = new CountDownLatch(1);
         Runtime.getRuntime()
@@ -90,9 +92,7 @@ public final class ComponentLifecycle implements AutoCloseable {
         return shutdown;
     }
 
-    /**
- * Closes all components. Idempotent.
- */
+    /** Closes all components. Idempotent. */
     @Override
     public void close() {
         while (true) {

@@ -10,6 +10,7 @@ import java.util.List;
 
 /**
  * A control node's name, Raft peers and Raft directory, derived from the settings.
+ *
  * @param peers all configured nodes; only this node if {@code control.peers} is empty
  * @param directory the subdirectory of {@code node.dataDir} that holds the Raft log
  */
@@ -25,20 +26,18 @@ public record ControlNodeLayout(NodeName self, List<NodeAddress> peers, Path dir
                 new NodeName(name),
                 control.peers().isEmpty()
                         ? List.of(toAddress(name, control.raft()))
-                        : control.peers().stream().map(peer -> toAddress(peer.name(), peer.address())).toList(),
+                        : control.peers().stream()
+                                .map(peer -> toAddress(peer.name(), peer.address()))
+                                .toList(),
                 raftDirectory(config.node().dataDir()));
     }
 
-    /**
- * Returns the subdirectory of a data directory that holds the Raft log.
- */
+    /** Returns the subdirectory of a data directory that holds the Raft log. */
     public static Path raftDirectory(Path dataDir) {
         return dataDir.resolve("raft");
     }
 
-    /**
- * Returns the address at which the peers reach this node.
- */
+    /** Returns the address at which the peers reach this node. */
     public NodeAddress ownAddress() {
         return peers.stream().filter(peer -> peer.node().equals(self)).findFirst().orElseThrow();
     }

@@ -4,7 +4,6 @@ import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.discovery.names.NameRefusal;
 import dev.portolan.dns.names.GlobalNameValidator;
@@ -12,17 +11,17 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An admission check that rejects a GlobalName or DNSEndpoint unless the DNS servers would serve all its records.
+ * An admission check that rejects a GlobalName or DNSEndpoint unless the DNS servers would serve
+ * all its records.
  */
 record DnsNameAdmission(GlobalNameValidator nameReview) implements AdmissionCheck {
-    /**
- * Returns all admission checks of a control node, in execution order.
- */
+    /** Returns all admission checks of a control node, in execution order. */
     static List<AdmissionCheck> afterBuiltIns(KindRegistry kinds, ResourceStore store) {
         List<AdmissionCheck> admissions = new ArrayList<>(BuiltInAdmissionChecks.inOrder(kinds));
         admissions.add(new DnsNameAdmission(new GlobalNameValidator(store)));
@@ -44,7 +43,9 @@ record DnsNameAdmission(GlobalNameValidator nameReview) implements AdmissionChec
         var key = new ResourceKey(input.kind().type(), object.namespace(), object.name());
         try {
             return new AdmissionCheck.Review(
-                    nameReview.validate(key, object).stream().map(DnsNameAdmission::toCause).toList(),
+                    nameReview.validate(key, object).stream()
+                            .map(DnsNameAdmission::toCause)
+                            .toList(),
                     List.of());
         } catch (DocumentException e) {
             return AdmissionCheck.Review.ALLOWED; // A built-in check reports the malformed field.

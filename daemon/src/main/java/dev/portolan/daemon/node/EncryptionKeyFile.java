@@ -23,9 +23,12 @@ public final class EncryptionKeyFile {
     }
 
     /**
- * Creates the default key file if the node has neither a certificate authority nor stored state. The operator then copies the key to other nodes along with the certificate authority; a key created later would exist on this node only.
- * @throws EncryptionException if {@code encryption.keyFile} names a file that does not exist
- */
+     * Creates the default key file if the node has neither a certificate authority nor stored
+     * state. The operator then copies the key to other nodes along with the certificate authority;
+     * a key created later would exist on this node only.
+     *
+     * @throws EncryptionException if {@code encryption.keyFile} names a file that does not exist
+     */
     public static void createForNewCluster(PortolanConfig config) {
         Path file = path(config);
         if (Files.exists(file)) {

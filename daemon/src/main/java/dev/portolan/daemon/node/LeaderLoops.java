@@ -3,12 +3,10 @@ package dev.portolan.daemon.node;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.control.ControlNode;
-import dev.portolan.scheduler.loop.SchedulingLoopDriver;
-import dev.portolan.scheduler.loop.rebalancing.RebalanceController;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.members.FederationUid;
-import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.members.pull.AgentTunnels;
+import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.rebalance.RebalancePreview;
 import dev.portolan.model.resource.Namespace;
@@ -18,6 +16,8 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.replication.controller.ReplicationController;
+import dev.portolan.scheduler.loop.SchedulingLoopDriver;
+import dev.portolan.scheduler.loop.rebalancing.RebalanceController;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * The control loops that act while this node is the leader: scheduling, DNS name status, rebalancing, member clusters and volume replication. A background thread starts them once the control cluster has a leader.
+ * The control loops that act while this node is the leader: scheduling, DNS name status,
+ * rebalancing, member clusters and volume replication. A background thread starts them once the
+ * control cluster has a leader.
  */
 final class LeaderLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoops.class);
@@ -66,11 +68,13 @@ final class LeaderLoops implements AutoCloseable {
     }
 
     /**
- * Starts the background thread and returns immediately.
- * @param events receives the Kubernetes events of the loops
- * @param leaderTimeout the time to wait for a leader in one attempt
- * @param retryForever true to keep waiting after a timeout; if false, {@link #awaitStarted} fails
- */
+     * Starts the background thread and returns immediately.
+     *
+     * @param events receives the Kubernetes events of the loops
+     * @param leaderTimeout the time to wait for a leader in one attempt
+     * @param retryForever true to keep waiting after a timeout; if false, {@link #awaitStarted}
+     *     fails
+     */
     static LeaderLoops start(
             ControlNode control,
             EventSink events,
@@ -80,15 +84,23 @@ final class LeaderLoops implements AutoCloseable {
             Duration leaderTimeout,
             boolean retryForever) {
         LeaderLoops loops =
-                new LeaderLoops(control, events, placementDriver, rebalanceAdvice, environment, leaderTimeout, retryForever);
+                new LeaderLoops(
+                        control,
+                        events,
+                        placementDriver,
+                        rebalanceAdvice,
+                        environment,
+                        leaderTimeout,
+                        retryForever);
         loops.thread.start();
         return loops;
     }
 
     /**
- * Blocks until all loops have started.
- * @throws StoreException if no leader was reached in time
- */
+     * Blocks until all loops have started.
+     *
+     * @throws StoreException if no leader was reached in time
+     */
     void awaitStarted() {
         try {
             started.join();
@@ -97,9 +109,7 @@ final class LeaderLoops implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the tunnels of members in pull mode; empty unless this node is the leader.
- */
+    /** Returns the tunnels of members in pull mode; empty unless this node is the leader. */
     Optional<AgentTunnels> tunnels() {
         return tunnels.filter(_ -> control.leadership().leaderTerm().isPresent());
     }
@@ -121,7 +131,8 @@ final class LeaderLoops implements AutoCloseable {
             placementDriver.start();
             lifecycle.add(
                     "names",
-                    GlobalNameStatusController.start(control.store(), control.leadership(), environment.clock()));
+                    GlobalNameStatusController.start(
+                            control.store(), control.leadership(), environment.clock()));
             lifecycle.add(
                     "rebalance",
                     RebalanceController.start(
@@ -162,15 +173,17 @@ final class LeaderLoops implements AutoCloseable {
         }
     }
 
-/**
- * Waits for a leader, creates the system namespaces and default roles, and returns the federation's UID.
- */
+    /**
+     * Waits for a leader, creates the system namespaces and default roles, and returns the
+     * federation's UID.
+     */
     private FederationUid initializeFederation() throws InterruptedException {
         while (true) {
             try {
                 control.awaitReady(leaderTimeout);
                 SystemObjectInitializer system =
-                        new SystemObjectInitializer(control.store(), environment.clock(), environment.random());
+                        new SystemObjectInitializer(
+                                control.store(), environment.clock(), environment.random());
                 system.ensureNamespaces(List.of("default", Namespace.SYSTEM.name()));
                 system.ensureRoles(KindRegistry.federation());
                 return federationUid(control.store());
@@ -188,8 +201,8 @@ final class LeaderLoops implements AutoCloseable {
     }
 
     /**
- * Returns the federation's identity, which is the UID of the namespace {@code portolan-system}.
- */
+     * Returns the federation's identity, which is the UID of the namespace {@code portolan-system}.
+     */
     private static FederationUid federationUid(ResourceStore store) {
         return store.get(
                         ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name()),

@@ -1,17 +1,17 @@
 package dev.portolan.daemon.node;
 
-import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.ApiServer;
-import dev.portolan.api.listener.EndpointSecurity;
+import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.ProtocolMount;
 import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.UserLimits;
-import dev.portolan.api.grpc.GrpcPluginClient;
 import dev.portolan.api.grpc.GrpcApiServer;
+import dev.portolan.api.grpc.GrpcPluginClient;
 import dev.portolan.api.grpc.StoreBackedPlacementOperations;
 import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.listener.EndpointSecurity;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
@@ -21,10 +21,6 @@ import dev.portolan.control.ControlOptions;
 import dev.portolan.control.QuotaStore;
 import dev.portolan.control.peer.NodeCredentials;
 import dev.portolan.control.peer.PeerIdentity;
-import dev.portolan.scheduler.loop.SchedulingLoopDriver;
-import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
-import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
-import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.telemetry.PlacementMetrics;
@@ -47,6 +43,10 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.scheduler.Scheduler;
+import dev.portolan.scheduler.loop.SchedulingLoopDriver;
+import dev.portolan.scheduler.loop.rebalancing.RebalancePlanner;
+import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
+import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 import dev.portolan.scheduler.rebalance.Rebalancer;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -63,21 +63,19 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A running control node: the replicated store, the leader's loops, the DNS server, the Kubernetes API and the gRPC API. This is the composition root that wires all modules together. {@link #close} stops the components in reverse order.
+ * A running control node: the replicated store, the leader's loops, the DNS server, the Kubernetes
+ * API and the gRPC API. This is the composition root that wires all modules together. {@link
+ * #close} stops the components in reverse order.
  */
 public final class PortolanNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortolanNode.class);
 
-    /**
- * The name of the control cluster, which also appears in the nodes' certificates.
- */
+    /** The name of the control cluster, which also appears in the nodes' certificates. */
     private static final String CONTROL_CLUSTER_NAME = "portolan";
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
 
-    /**
- * The time for an operator to add a joining node, and for that node to receive the state.
- */
+    /** The time for an operator to add a joining node, and for that node to receive the state. */
     private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(15);
 
     private final ComponentLifecycle lifecycle;
@@ -102,18 +100,13 @@ public final class PortolanNode implements AutoCloseable {
         this.dns = dns;
     }
 
-    /**
- * The intervals and timeouts of the member and volume replication loops.
- */
+    /** The intervals and timeouts of the member and volume replication loops. */
     public record LoopTiming(MembersOptions members, ReplicationOptions replication) {
-        /**
- * Timing that detects failures within seconds, for nearby members.
- */
-        public static final LoopTiming DEMO = new LoopTiming(MembersOptions.DEMO, ReplicationOptions.DEMO);
+        /** Timing that detects failures within seconds, for nearby members. */
+        public static final LoopTiming DEMO =
+                new LoopTiming(MembersOptions.DEMO, ReplicationOptions.DEMO);
 
-        /**
- * Returns the timing from the {@code members} and {@code volumes} settings.
- */
+        /** Returns the timing from the {@code members} and {@code volumes} settings. */
         public static LoopTiming of(PortolanConfig config) {
             return new LoopTiming(
                     MembersOptions.DEFAULTS.withFailureDetection(
@@ -123,12 +116,13 @@ public final class PortolanNode implements AutoCloseable {
     }
 
     /**
- * The dependencies that a node needs in addition to its settings.
- * @param vertx a shared instance, which the caller closes
- * @param tokens the bearer tokens that both APIs accept
- * @param timing the timing of the member and replication loops
- * @param random the source of UIDs, tokens and jitter; must be thread-safe
- */
+     * The dependencies that a node needs in addition to its settings.
+     *
+     * @param vertx a shared instance, which the caller closes
+     * @param tokens the bearer tokens that both APIs accept
+     * @param timing the timing of the member and replication loops
+     * @param random the source of UIDs, tokens and jitter; must be thread-safe
+     */
     public record Environment(
             Vertx vertx,
             BearerTokens tokens,
@@ -137,9 +131,11 @@ public final class PortolanNode implements AutoCloseable {
             RandomGenerator random) {}
 
     /**
- * Starts a node and returns once it is serving. A node with stored state serves it even without a leader; a new node waits for a leader.
- * @throws IOException if an address cannot be bound or a file cannot be read
- */
+     * Starts a node and returns once it is serving. A node with stored state serves it even without
+     * a leader; a new node waits for a leader.
+     *
+     * @throws IOException if an address cannot be bound or a file cannot be read
+     */
     public static PortolanNode start(PortolanConfig config, Environment environment)
             throws IOException {
         ComponentLifecycle lifecycle = new ComponentLifecycle();
@@ -152,7 +148,8 @@ public final class PortolanNode implements AutoCloseable {
     }
 
     private static PortolanNode start(
-            PortolanConfig config, Environment environment, ComponentLifecycle lifecycle) throws IOException {
+            PortolanConfig config, Environment environment, ComponentLifecycle lifecycle)
+            throws IOException {
         InstantSource clock = environment.clock();
         EncryptionKeyFile.createForNewCluster(config);
         CertificateAuthority authority =
@@ -200,7 +197,8 @@ public final class PortolanNode implements AutoCloseable {
         PortolanConfig.Fairness fairness = config.fairness();
         var flowControl =
                 new FlowControl(
-                        UserLimits.of(fairness.cpuPercent(), fairness.cpuBurst(), fairness.watches()));
+                        UserLimits.of(
+                                fairness.cpuPercent(), fairness.cpuBurst(), fairness.watches()));
         ApiServerOptions options =
                 ApiServerOptions.of(
                                 "portolan",
@@ -272,9 +270,7 @@ public final class PortolanNode implements AutoCloseable {
         return dns;
     }
 
-    /**
- * Returns the certificate authority that signs the APIs' server certificates.
- */
+    /** Returns the certificate authority that signs the APIs' server certificates. */
     public CertificateAuthority authority() {
         return authority;
     }
@@ -285,14 +281,16 @@ public final class PortolanNode implements AutoCloseable {
     }
 
     /**
- * Returns the time to wait for a leader. A joining node waits longer, because an operator has to add it.
- */
+     * Returns the time to wait for a leader. A joining node waits longer, because an operator has
+     * to add it.
+     */
     private static Duration leaderTimeout(ControlNode control) {
         if (!control.options().join()) {
             return READY_TIMEOUT;
         }
         LOG.info(
-                "event=awaiting_cluster node={} hint=\"if this node is new, run: portolan nodes add NAME=HOST:PORT\"",
+                "event=awaiting_cluster node={} hint=\"if this node is new, run: portolan nodes add"
+                        + " NAME=HOST:PORT\"",
                 control.options().nodeId());
         return JOIN_TIMEOUT;
     }
@@ -322,7 +320,8 @@ public final class PortolanNode implements AutoCloseable {
                                                 new RenewingNodeCredentials(
                                                         authority,
                                                         new PeerIdentity(
-                                                                CONTROL_CLUSTER_NAME, layout.self()),
+                                                                CONTROL_CLUSTER_NAME,
+                                                                layout.self()),
                                                         clock)));
         // A single node has no peers to wait for, so the configured election timeout does not
         // apply.
@@ -348,7 +347,10 @@ public final class PortolanNode implements AutoCloseable {
                 .traces()
                 .map(collector ->
                         lifecycle
-                                .add("traces", PlacementTraces.exportingTo(collector, config.node().name()))
+                                .add(
+                                        "traces",
+                                        PlacementTraces.exportingTo(
+                                                collector, config.node().name()))
                                 .traced(timed))
                 .orElse(timed);
     }
@@ -360,7 +362,9 @@ public final class PortolanNode implements AutoCloseable {
             Environment environment)
             throws IOException {
         Corefile corefile =
-                dns.corefile().isPresent() ? Corefile.read(dns.corefile().get()) : builtInCorefile(dns);
+                dns.corefile().isPresent()
+                        ? Corefile.read(dns.corefile().get())
+                        : builtInCorefile(dns);
         return DnsServer.start(
                 new DnsOptions(
                         DnsOptions.DEFAULT.dnsPort(),
@@ -379,9 +383,7 @@ public final class PortolanNode implements AutoCloseable {
                 environment.random());
     }
 
-    /**
- * Returns true if the node is the leader or has received state from one.
- */
+    /** Returns true if the node is the leader or has received state from one. */
     private static boolean isReady(ControlNode control) {
         return control.leadership().leaderTerm().isPresent()
                 || control.state().revision().isAfter(Revision.ZERO);

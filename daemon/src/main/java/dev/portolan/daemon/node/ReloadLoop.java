@@ -7,15 +7,14 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * A background thread that rereads files at an interval. Polling also detects the symlink swaps by which Kubernetes updates mounted Secrets.
+ * A background thread that rereads files at an interval. Polling also detects the symlink swaps by
+ * which Kubernetes updates mounted Secrets.
  */
 public final class ReloadLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadLoop.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /**
- * A reload action. If it throws, the previous content must stay in effect.
- */
+    /** A reload action. If it throws, the previous content must stay in effect. */
     @FunctionalInterface
     public interface Reload {
         void run() throws IOException;
@@ -24,9 +23,10 @@ public final class ReloadLoop implements AutoCloseable {
     private final Thread thread;
 
     /**
- * Starts the loop.
- * @param setting the setting that configures the files, for log messages
- */
+     * Starts the loop.
+     *
+     * @param setting the setting that configures the files, for log messages
+     */
     public ReloadLoop(String setting, Reload reload) {
         thread = Thread.ofVirtual().name("reload-" + setting).start(() -> run(setting, reload));
     }

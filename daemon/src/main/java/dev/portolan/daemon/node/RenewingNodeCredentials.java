@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * The TLS credentials that a node presents to its Raft peers. The node issues them itself with the federation's certificate authority and renews them daily. The private key is never written to disk. Thread-safe.
+ * The TLS credentials that a node presents to its Raft peers. The node issues them itself with the
+ * federation's certificate authority and renews them daily. The private key is never written to
+ * disk. Thread-safe.
  */
 public final class RenewingNodeCredentials implements CredentialSource {
     private static final Duration RENEWAL_INTERVAL = Duration.ofDays(1);
@@ -26,10 +28,11 @@ public final class RenewingNodeCredentials implements CredentialSource {
     private Instant issuedAt = Instant.EPOCH;
 
     /**
- * Creates a source that issues the first certificate on demand.
- * @param authority the certificate authority that all control nodes share
- * @param identity this node's identity
- */
+     * Creates a source that issues the first certificate on demand.
+     *
+     * @param authority the certificate authority that all control nodes share
+     * @param identity this node's identity
+     */
     public RenewingNodeCredentials(
             CertificateAuthority authority, PeerIdentity identity, InstantSource clock) {
         this.authority = authority;
@@ -47,7 +50,9 @@ public final class RenewingNodeCredentials implements CredentialSource {
         IssuedCertificate certificate = authority.issueNode(identity.uri());
         NodeCredentials renewed =
                 NodeCredentials.parse(
-                        certificate.certificatePem(), certificate.privateKeyPem(), authority.certificatePem());
+                        certificate.certificatePem(),
+                        certificate.privateKeyPem(),
+                        authority.certificatePem());
         credentials = renewed;
         issuedAt = now;
         return renewed;

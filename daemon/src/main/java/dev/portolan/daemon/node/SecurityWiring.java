@@ -1,10 +1,10 @@
 package dev.portolan.daemon.node;
 
-import dev.portolan.api.listener.ServingEndpoint;
-import dev.portolan.api.listener.EndpointSecurity;
 import dev.portolan.api.audit.AuditFileWriter;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.AuditPolicy;
+import dev.portolan.api.listener.EndpointSecurity;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.CertificateFiles;
 import dev.portolan.api.security.OidcOptions;
@@ -23,15 +23,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The setup of OIDC, certificate reloading and the audit log, which the Kubernetes and gRPC APIs share.
+ * The setup of OIDC, certificate reloading and the audit log, which the Kubernetes and gRPC APIs
+ * share.
  */
 final class SecurityWiring {
     private SecurityWiring() {}
 
     /**
- * Starts the security features that the settings enable.
- * @throws ClientException if the audit policy cannot be read or the audit log cannot be opened
- */
+     * Starts the security features that the settings enable.
+     *
+     * @throws ClientException if the audit policy cannot be read or the audit log cannot be opened
+     */
     static EndpointSecurity start(
             SecurityConfig config,
             PortolanNode.Environment environment,
@@ -46,20 +48,21 @@ final class SecurityWiring {
                 config.oidc()
                         .map(oidc ->
                                 lifecycle.add(
-                                        "oidc", new OidcTokenVerifier(oidcOptions(oidc), environment.clock()))),
+                                        "oidc",
+                                        new OidcTokenVerifier(
+                                                oidcOptions(oidc), environment.clock()))),
                 certificate,
                 config.audit()
                         .map(audit ->
                                 AuditLog.of(
                                         readAuditPolicy(audit),
-                                        lifecycle.add("audit", openAuditFile(audit, registry))::append,
+                                        lifecycle.add("audit", openAuditFile(audit, registry))
+                                                ::append,
                                         environment.clock()))
                         .orElse(AuditLog.DISABLED));
     }
 
-    /**
- * Returns the endpoint of one API. Both APIs use the same server names and authentication.
- */
+    /** Returns the endpoint of one API. Both APIs use the same server names and authentication. */
     static ServingEndpoint endpoint(
             HostPort listen,
             PortolanConfig config,
@@ -95,12 +98,16 @@ final class SecurityWiring {
         }
     }
 
-    private static AuditFileWriter openAuditFile(SecurityConfig.Audit audit, MeterRegistry registry) {
+    private static AuditFileWriter openAuditFile(
+            SecurityConfig.Audit audit, MeterRegistry registry) {
         try {
             var file =
                     new AuditFileWriter(
                             audit.path(), (long) audit.maxMegabytes() << 20, audit.maxBackups());
-            FunctionCounter.builder("portolan_api_audit_dropped_events", file, AuditFileWriter::droppedLines)
+            FunctionCounter.builder(
+                            "portolan_api_audit_dropped_events",
+                            file,
+                            AuditFileWriter::droppedLines)
                     .register(registry);
             return file;
         } catch (IOException e) {

@@ -2,12 +2,10 @@ package dev.portolan.daemon.node;
 
 import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.kube.protocol.StatusCause;
-import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
 
-/**
- * An admission check that rejects a workload that the scheduling loop would skip as invalid.
- */
+/** An admission check that rejects a workload that the scheduling loop would skip as invalid. */
 record WorkloadAdmission(WorkloadAdmissionCheck workloads) implements AdmissionCheck {
     @Override
     public AdmissionCheck.Review review(AdmissionCheck.Input input) {

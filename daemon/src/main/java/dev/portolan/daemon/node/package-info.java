@@ -1,5 +1,7 @@
 /**
- * The composition root of a control node. {@code PortolanNode} wires the replicated store, the scheduler, the leader's loops, the DNS server and both APIs together; the other classes supply its credentials, admission checks and shutdown order.
+ * The composition root of a control node. {@code PortolanNode} wires the replicated store, the
+ * scheduler, the leader's loops, the DNS server and both APIs together; the other classes supply
+ * its credentials, admission checks and shutdown order.
  */
 @NullMarked
 package dev.portolan.daemon.node;

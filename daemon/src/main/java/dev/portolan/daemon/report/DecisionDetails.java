@@ -19,19 +19,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A scheduling decision with every cluster's verdict, converted from the gRPC API's messages to model types.
+ * A scheduling decision with every cluster's verdict, converted from the gRPC API's messages to
+ * model types.
+ *
  * @param basedOn the store revision that the scheduler read
  */
-public record DecisionDetails(Revision basedOn, List<ClusterReplicas> clusters, List<PlacementVerdict> verdicts) {
+public record DecisionDetails(
+        Revision basedOn, List<ClusterReplicas> clusters, List<PlacementVerdict> verdicts) {
     public DecisionDetails {
         clusters = List.copyOf(clusters);
         verdicts = List.copyOf(verdicts);
     }
 
     /**
- * Returns the decision that the scheduler would make for a placed workload now. Stores nothing.
- * @throws ClientException if the call fails
- */
+     * Returns the decision that the scheduler would make for a placed workload now. Stores nothing.
+     *
+     * @throws ClientException if the call fails
+     */
     public static DecisionDetails dryRun(PlacementClient client, Placement placement)
             throws InterruptedException {
         PlaceRequest request =
@@ -44,11 +48,13 @@ public record DecisionDetails(Revision basedOn, List<ClusterReplicas> clusters, 
     }
 
     /**
- * Fetches a committed decision with the scores that it was based on.
- * @param revision a revision at which the decision was in effect; {@link Revision#ZERO} for the current decision
- * @return empty if the retained history no longer includes the decision
- * @throws ClientException if the call fails
- */
+     * Fetches a committed decision with the scores that it was based on.
+     *
+     * @param revision a revision at which the decision was in effect; {@link Revision#ZERO} for the
+     *     current decision
+     * @return empty if the retained history no longer includes the decision
+     * @throws ClientException if the call fails
+     */
     public static Optional<DecisionDetails> fetchOriginal(
             PlacementClient client, Placement placement, Revision revision)
             throws InterruptedException {

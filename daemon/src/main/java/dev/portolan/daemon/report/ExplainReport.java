@@ -11,21 +11,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * The text output of {@code portolan explain}, and the table layout that other commands share.
- */
+/** The text output of {@code portolan explain}, and the table layout that other commands share. */
 public final class ExplainReport {
     private ExplainReport() {}
 
     /**
- * Formats a placement: the decision, each cluster's verdict, messages from the members, and earlier decisions.
- * 
- * <p>Capacity and latency change after a decision, so the report shows the current scores if they are known. If they would lead to a different placement, it shows the original scores too.
- * @param original the decision with its original scores; if empty, the top-ranked verdicts stored in the Placement are used
- * @param current a dry run against the current state; empty if unavailable or not requested
- */
-    public static String of(Placement placement, Optional<DecisionDetails> original, Optional<DecisionDetails> current) {
-        List<PlacementVerdict> originalVerdicts = original.map(DecisionDetails::verdicts).orElse(placement.status().verdicts());
+     * Formats a placement: the decision, each cluster's verdict, messages from the members, and
+     * earlier decisions.
+     *
+     * <p>Capacity and latency change after a decision, so the report shows the current scores if
+     * they are known. If they would lead to a different placement, it shows the original scores
+     * too.
+     *
+     * @param original the decision with its original scores; if empty, the top-ranked verdicts
+     *     stored in the Placement are used
+     * @param current a dry run against the current state; empty if unavailable or not requested
+     */
+    public static String of(
+            Placement placement,
+            Optional<DecisionDetails> original,
+            Optional<DecisionDetails> current) {
+        List<PlacementVerdict> originalVerdicts =
+                original.map(DecisionDetails::verdicts).orElse(placement.status().verdicts());
         StringBuilder text = new StringBuilder();
         Placement.Spec spec = placement.spec();
         text.append(spec.workload().kind().toLowerCase(Locale.ROOT))
@@ -65,16 +72,32 @@ public final class ExplainReport {
         return text.toString();
     }
 
-    private static String compareWithCurrent(Placement placement, List<PlacementVerdict> originalVerdicts, DecisionDetails current) {
+    private static String compareWithCurrent(
+            Placement placement, List<PlacementVerdict> originalVerdicts, DecisionDetails current) {
         if (Set.copyOf(current.clusters()).equals(Set.copyOf(placement.spec().clusters()))) {
-            return "  now      unchanged; scores at revision " + current.basedOn() + ":\n\n" + verdictTable(current.verdicts());
+            return "  now      unchanged; scores at revision "
+                    + current.basedOn()
+                    + ":\n\n"
+                    + verdictTable(current.verdicts());
         }
-        return "  now      " + formatClusters(current.clusters()) + " would be chosen at revision " + current.basedOn() + "; the workload is rescheduled when an input changes\n\n  scores at revision " + placement.spec().basedOn() + "\n" + verdictTable(originalVerdicts) + "\n  scores at revision " + current.basedOn() + "\n" + verdictTable(current.verdicts());
+        return "  now      "
+                + formatClusters(current.clusters())
+                + " would be chosen at revision "
+                + current.basedOn()
+                + "; the workload is rescheduled when an input changes\n\n  scores at revision "
+                + placement.spec().basedOn()
+                + "\n"
+                + verdictTable(originalVerdicts)
+                + "\n  scores at revision "
+                + current.basedOn()
+                + "\n"
+                + verdictTable(current.verdicts());
     }
 
     /**
- * Returns a table with one row per cluster, ordered by assigned replicas and then by score. Rejected clusters come last.
- */
+     * Returns a table with one row per cluster, ordered by assigned replicas and then by score.
+     * Rejected clusters come last.
+     */
     public static String verdictTable(List<PlacementVerdict> verdicts) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("CLUSTER", "REPLICAS", "FITS", "SCORE", "WHY"));
@@ -91,8 +114,9 @@ public final class ExplainReport {
     }
 
     /**
- * Returns text such as {@code aws-frankfurt=2, gcp-london=1}, or {@code nowhere} for an empty list.
- */
+     * Returns text such as {@code aws-frankfurt=2, gcp-london=1}, or {@code nowhere} for an empty
+     * list.
+     */
     public static String formatClusters(List<ClusterReplicas> clusters) {
         return clusters.isEmpty()
                 ? "nowhere"
@@ -104,9 +128,7 @@ public final class ExplainReport {
                         .collect(Collectors.joining(", "));
     }
 
-    /**
- * Formats a table. Each column is padded to its widest cell and preceded by two spaces.
- */
+    /** Formats a table. Each column is padded to its widest cell and preceded by two spaces. */
     public static String table(List<List<String>> rows) {
         int columns = rows.getFirst().size();
         int[] widths = new int[columns];

@@ -1,6 +1,4 @@
-/**
- * Text reports of placement decisions, shared by the command line and the demo.
- */
+/** Text reports of placement decisions, shared by the command line and the demo. */
 @NullMarked
 package dev.portolan.daemon.report;
 

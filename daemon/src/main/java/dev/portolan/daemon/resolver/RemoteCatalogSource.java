@@ -8,8 +8,8 @@ import dev.portolan.api.grpc.v1.ReplicaServiceGrpcClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.discovery.catalog.CatalogBuilder;
-import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.catalog.CatalogCacheFile;
+import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -37,8 +37,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The source of a standalone resolver's service catalog: objects streamed from a control node by the gRPC method {@code Follow}. The last catalog is saved on disk, so the resolver can start while the control cluster is unreachable.
- * 
+ * The source of a standalone resolver's service catalog: objects streamed from a control node by
+ * the gRPC method {@code Follow}. The last catalog is saved on disk, so the resolver can start
+ * while the control cluster is unreachable.
+ *
  * <p>Must be used from one thread. Background threads receive the stream and deliver its changes.
  */
 public final class RemoteCatalogSource implements CatalogListWatcher, AutoCloseable {
@@ -60,37 +62,32 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
     private final CatalogCacheFile catalogFile;
     private Optional<FollowStream> stream = Optional.empty();
 
-    /**
- * True once the initial state has arrived, until the stream ends.
- */
+    /** True once the initial state has arrived, until the stream ends. */
     private volatile boolean synced;
 
-    /**
- * True if the control node last reported that it has no quorum.
- */
+    /** True if the control node last reported that it has no quorum. */
     private volatile boolean serverLacksQuorum;
 
     /**
- * Creates a source that takes ownership of both arguments.
- * @param caller completes with the gRPC client once a control cluster is configured
- * @param catalogFile the catalog saved on disk
- */
+     * Creates a source that takes ownership of both arguments.
+     *
+     * @param caller completes with the gRPC client once a control cluster is configured
+     * @param catalogFile the catalog saved on disk
+     */
     public RemoteCatalogSource(CompletableFuture<GrpcCaller> caller, CatalogCacheFile catalogFile) {
         this.caller = caller;
         this.catalogFile = catalogFile;
     }
 
-    /**
- * One {@code Follow} call and the thread that receives its responses.
- */
+    /** One {@code Follow} call and the thread that receives its responses. */
     private final class FollowStream implements AutoCloseable {
-        /**
- * The responses not yet consumed. An empty element marks the end of the stream.
- */
-        private final BlockingQueue<Optional<FollowResponse>> responses = new LinkedBlockingQueue<>();
+        /** The responses not yet consumed. An empty element marks the end of the stream. */
+        private final BlockingQueue<Optional<FollowResponse>> responses =
+                new LinkedBlockingQueue<>();
 
         private final Thread thread = Thread.ofVirtual().name("dns-follow").start(this::run);
-        private volatile String endReason = "the stream from the control cluster ended or timed out";
+        private volatile String endReason =
+                "the stream from the control cluster ended or timed out";
 
         private void run() {
             try {
@@ -107,12 +104,15 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
         }
 
         /**
- * Returns the next response.
- * @throws StoreException if the stream has ended or no response arrives in time
- */
+         * Returns the next response.
+         *
+         * @throws StoreException if the stream has ended or no response arrives in time
+         */
         FollowResponse next() throws InterruptedException {
             Optional<FollowResponse> next =
-                    Optional.ofNullable(responses.poll(RECEIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+                    Optional.ofNullable(
+                                    responses.poll(
+                                            RECEIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
                             .orElse(Optional.empty());
             return next.orElseThrow(
                     () -> new StoreException(StoreException.Reason.UNAVAILABLE, endReason));
@@ -125,8 +125,8 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
     }
 
     /**
- * Opens a new stream and reads the initial state. Blocks until the gRPC client is available.
- */
+     * Opens a new stream and reads the initial state. Blocks until the gRPC client is available.
+     */
     @Override
     public Listing list() throws InterruptedException {
         stream.ifPresent(FollowStream::close);
@@ -157,7 +157,8 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
         try {
             return caller.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("cannot create a client for the control cluster", e.getCause());
+            throw new IllegalStateException(
+                    "cannot create a client for the control cluster", e.getCause());
         }
     }
 
@@ -187,7 +188,9 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
                 serverLacksQuorum = response.getUnconfirmed();
                 if (response.getChangesCount() > 0) {
                     listener.onEvents(
-                            response.getChangesList().stream().map(RemoteCatalogSource::toEvent).toList());
+                            response.getChangesList().stream()
+                                    .map(RemoteCatalogSource::toEvent)
+                                    .toList());
                 }
             }
         } catch (StoreException e) {
@@ -199,8 +202,9 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
     }
 
     /**
- * Converts a change to a watch event. A creation is reported as a modification, because the catalog treats both alike.
- */
+     * Converts a change to a watch event. A creation is reported as a modification, because the
+     * catalog treats both alike.
+     */
     private static WatchEvent toEvent(ObjectChange change) {
         return new WatchEvent(
                 change.getRemoved() ? WatchEvent.Type.DELETED : WatchEvent.Type.MODIFIED,

@@ -13,7 +13,8 @@ import dev.portolan.model.resource.StoredObject;
 import java.nio.file.Path;
 
 /**
- * A minimal service catalog, with two members and the service {@code web.shop}. {@code deploy/class-archive} starts a resolver from it to record the classes for the JVM's AOT cache.
+ * A minimal service catalog, with two members and the service {@code web.shop}. {@code
+ * deploy/class-archive} starts a resolver from it to record the classes for the JVM's AOT cache.
  */
 public final class TrainingCatalog {
     private static final Revision REVISION = new Revision(1);
@@ -21,9 +22,7 @@ public final class TrainingCatalog {
 
     private TrainingCatalog() {}
 
-/**
- * Writes the catalog to the state file given as the only argument.
- */
+    /** Writes the catalog to the state file given as the only argument. */
     public static void main(String[] arguments) {
         write(Path.of(arguments[0]));
     }

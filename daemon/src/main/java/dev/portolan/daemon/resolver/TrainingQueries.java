@@ -16,17 +16,18 @@ import java.net.InetAddress;
 import java.time.Duration;
 
 /**
- * The query load with which {@code deploy/class-archive} trains the resolver's AOT cache. The resolver must have started from {@link TrainingCatalog}.
- * 
- * <p>Most queries repeat an earlier name, and a few use a new one. One in six has mixed case, so its response is built from scratch. Pauses between rounds let the JIT catch up. The name {@code ns.example.org}, from a zone file, is queried only once.
+ * The query load with which {@code deploy/class-archive} trains the resolver's AOT cache. The
+ * resolver must have started from {@link TrainingCatalog}.
+ *
+ * <p>Most queries repeat an earlier name, and a few use a new one. One in six has mixed case, so
+ * its response is built from scratch. Pauses between rounds let the JIT catch up. The name {@code
+ * ns.example.org}, from a zone file, is queried only once.
  */
 public final class TrainingQueries {
     private static final int ROUNDS = 8;
     private static final int BATCHES_PER_ROUND = 2_500;
 
-    /**
- * One in this many batches includes a name that has not been queried before.
- */
+    /** One in this many batches includes a name that has not been queried before. */
     private static final int BATCHES_PER_NEW_NAME = 50;
 
     private static final Duration ROUND_PAUSE = Duration.ofMillis(300);
@@ -38,9 +39,10 @@ public final class TrainingQueries {
     private TrainingQueries() {}
 
     /**
- * Sends the queries to the loopback port given as the only argument.
- * @throws IOException if a query times out or a sample name does not resolve
- */
+     * Sends the queries to the loopback port given as the only argument.
+     *
+     * @throws IOException if a query times out or a sample name does not resolve
+     */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         send(Integer.parseInt(arguments[0]), ROUNDS, BATCHES_PER_ROUND);
     }
@@ -93,9 +95,7 @@ public final class TrainingQueries {
         return packet.getData();
     }
 
-    /**
- * Encodes a query with dig's EDNS buffer size of 1232 bytes.
- */
+    /** Encodes a query with dig's EDNS buffer size of 1232 bytes. */
     private static byte[] encodeQuery(String name, int type) throws TextParseException {
         Message query = Message.newQuery(Record.newRecord(Name.fromString(name), type, DClass.IN));
         query.addRecord(new OPTRecord(1232, 0, 0), Section.ADDITIONAL);

@@ -15,12 +15,20 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * The Prometheus metrics of a control node's loops, collected by decorating the interfaces that they call. Thread-safe. <ul> <li>{@code portolan_events_total}: events by object kind, type and reason. Every move, eviction, fencing, promotion and deletion emits one. <li>{@code portolan_decision_seconds}: the duration of a scheduling decision. <li>{@code portolan_commit_seconds}: the time to commit a decision, by outcome. <li>{@code portolan_leading}: 1 on the leader. <li>{@code portolan_revision}: the latest revision that this node has applied. </ul>
+ * The Prometheus metrics of a control node's loops, collected by decorating the interfaces that
+ * they call. Thread-safe.
+ *
+ * <ul>
+ *   <li>{@code portolan_events_total}: events by object kind, type and reason. Every move,
+ *       eviction, fencing, promotion and deletion emits one.
+ *   <li>{@code portolan_decision_seconds}: the duration of a scheduling decision.
+ *   <li>{@code portolan_commit_seconds}: the time to commit a decision, by outcome.
+ *   <li>{@code portolan_leading}: 1 on the leader.
+ *   <li>{@code portolan_revision}: the latest revision that this node has applied.
+ * </ul>
  */
 public final class PlacementMetrics {
-    /**
- * Histogram buckets, from a typical decision to the first one in a large federation.
- */
+    /** Histogram buckets, from a typical decision to the first one in a large federation. */
     private static final Duration[] BUCKETS = {
         Duration.ofNanos(100_000),
         Duration.ofNanos(250_000),
@@ -43,11 +51,12 @@ public final class PlacementMetrics {
                         .register(registry);
     }
 
-    /**
- * Registers the gauges for leadership and the store's revision.
- */
+    /** Registers the gauges for leadership and the store's revision. */
     public void registerGauges(Leadership leadership, ResourceStore store) {
-        Gauge.builder("portolan.leading", leadership, source -> source.leaderTerm().isPresent() ? 1 : 0)
+        Gauge.builder(
+                        "portolan.leading",
+                        leadership,
+                        source -> source.leaderTerm().isPresent() ? 1 : 0)
                 .description("1 if this node is the leader of the control cluster, otherwise 0.")
                 .register(registry);
         Gauge.builder("portolan.revision", store, source -> source.revision().value())
@@ -55,9 +64,7 @@ public final class PlacementMetrics {
                 .register(registry);
     }
 
-    /**
- * Wraps a sink to count its events.
- */
+    /** Wraps a sink to count its events. */
     public EventSink counted(EventSink sink) {
         return (object, severity, reason, message) -> {
             registry.counter(
@@ -73,16 +80,16 @@ public final class PlacementMetrics {
         };
     }
 
-    /**
- * Wraps a scheduler to time its decisions.
- */
+    /** Wraps a scheduler to time its decisions. */
     public PlacementDecider timed(PlacementDecider decider) {
-        return (fleet, request, now) -> decisionTimer.record(() -> decider.decide(fleet, request, now));
+        return (fleet, request, now) ->
+                decisionTimer.record(() -> decider.decide(fleet, request, now));
     }
 
     /**
- * Wraps a committer to time its commits. The {@code outcome} label is the lower-case name of the result's class or of the failure's reason.
- */
+     * Wraps a committer to time its commits. The {@code outcome} label is the lower-case name of
+     * the result's class or of the failure's reason.
+     */
     public PlanCommitter timed(PlanCommitter committer) {
         return commit -> {
             Timer.Sample sample = Timer.start(registry);

@@ -1,8 +1,8 @@
 package dev.portolan.daemon.telemetry;
 
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.StoreException;
 
 import io.opentelemetry.api.common.Attributes;
@@ -21,9 +21,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * OpenTelemetry tracing of scheduling decisions. Each commit attempt produces a span named {@code place}, with the workload, policy, clusters and reason as attributes. Each verdict stored in the Placement becomes a {@code cluster} event with its filter result or scores.
- * 
- * <p>Spans are exported in the background by OTLP over HTTP, and dropped if the collector is unreachable. Thread-safe.
+ * OpenTelemetry tracing of scheduling decisions. Each commit attempt produces a span named {@code
+ * place}, with the workload, policy, clusters and reason as attributes. Each verdict stored in the
+ * Placement becomes a {@code cluster} event with its filter result or scores.
+ *
+ * <p>Spans are exported in the background by OTLP over HTTP, and dropped if the collector is
+ * unreachable. Thread-safe.
+ *
  * @see <a href="https://opentelemetry.io/docs/specs/otlp/">OTLP</a>
  */
 public final class PlacementTraces implements AutoCloseable {
@@ -47,10 +51,11 @@ public final class PlacementTraces implements AutoCloseable {
     }
 
     /**
- * Starts exporting to a collector.
- * @param collector a URL such as {@code http://HOST:4318/v1/traces}
- * @param nodeName this node's name, reported as {@code service.instance.id}
- */
+     * Starts exporting to a collector.
+     *
+     * @param collector a URL such as {@code http://HOST:4318/v1/traces}
+     * @param nodeName this node's name, reported as {@code service.instance.id}
+     */
     public static PlacementTraces exportingTo(URI collector, String nodeName) {
         return new PlacementTraces(
                 OtlpHttpSpanExporter.builder()
@@ -60,9 +65,7 @@ public final class PlacementTraces implements AutoCloseable {
                 nodeName);
     }
 
-    /**
- * Wraps a committer to record a span for each commit.
- */
+    /** Wraps a committer to record a span for each commit. */
     public PlanCommitter traced(PlanCommitter committer) {
         return commit -> {
             Placement placement = Placement.read(commit.placement());
@@ -86,9 +89,7 @@ public final class PlacementTraces implements AutoCloseable {
         };
     }
 
-    /**
- * Flushes the pending spans, waiting for a bounded time.
- */
+    /** Flushes the pending spans, waiting for a bounded time. */
     @Override
     public void close() {
         provider.close();

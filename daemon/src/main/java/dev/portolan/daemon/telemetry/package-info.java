@@ -1,6 +1,4 @@
-/**
- * A control node's telemetry: Prometheus metrics, OpenTelemetry traces and log filtering.
- */
+/** A control node's telemetry: Prometheus metrics, OpenTelemetry traces and log filtering. */
 @NullMarked
 package dev.portolan.daemon.telemetry;
 

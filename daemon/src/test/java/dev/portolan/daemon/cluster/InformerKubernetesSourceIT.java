@@ -13,9 +13,9 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
-import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -46,9 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Tests the {@code kubernetes} DNS plugin against the API server of a simulated cluster.
- */
+/** Tests the {@code kubernetes} DNS plugin against the API server of a simulated cluster. */
 @Timeout(120)
 class InformerKubernetesSourceIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(20);
@@ -94,7 +92,9 @@ class InformerKubernetesSourceIT {
                 Files.writeString(directory.resolve("kubeconfig"), cluster.kubeconfig().toYaml());
 
         try (DnsServer server =
-                startDnsServer("kubeconfig " + kubeconfig, new InformerKubernetesSource(() -> vertx, registry))) {
+                startDnsServer(
+                        "kubeconfig " + kubeconfig,
+                        new InformerKubernetesSource(() -> vertx, registry))) {
             assertThat(addresses(server, "web.shop.svc.cluster.local."))
                     .containsExactly("10.96.0.7");
             assertThat(server.unreadyPlugins()).isEmpty();
@@ -142,7 +142,9 @@ class InformerKubernetesSourceIT {
                         directory,
                         registry);
 
-        try (DnsServer server = startDnsServer("multicluster cluster.local", new InformerKubernetesSource(inCluster))) {
+        try (DnsServer server =
+                startDnsServer(
+                        "multicluster cluster.local", new InformerKubernetesSource(inCluster))) {
             assertThat(server.unreadyPlugins()).isEmpty();
             assertThat(query(server, "web.shop.svc.cluster.local.").getRcode())
                     .isEqualTo(Rcode.NXDOMAIN);
@@ -153,14 +155,17 @@ class InformerKubernetesSourceIT {
     void isNotReadyWithoutACluster() throws Exception {
         var outsideCluster = new InformerClientFactory(() -> vertx, Map.of(), directory, registry);
 
-        try (DnsServer server = startDnsServer("startup_timeout 0s", new InformerKubernetesSource(outsideCluster))) {
+        try (DnsServer server =
+                startDnsServer(
+                        "startup_timeout 0s", new InformerKubernetesSource(outsideCluster))) {
             assertThat(server.unreadyPlugins()).containsExactly("kubernetes");
             assertThat(query(server, "web.shop.svc.cluster.local.").getRcode())
                     .isEqualTo(Rcode.SERVFAIL);
         }
     }
 
-    private DnsServer startDnsServer(String pluginOption, InformerKubernetesSource source) throws IOException {
+    private DnsServer startDnsServer(String pluginOption, InformerKubernetesSource source)
+            throws IOException {
         String corefile =
                 """
                 .:0 {

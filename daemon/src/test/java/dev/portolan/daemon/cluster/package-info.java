@@ -1,6 +1,4 @@
-/**
- * Tests of the informers behind the {@code kubernetes} DNS plugin.
- */
+/** Tests of the informers behind the {@code kubernetes} DNS plugin. */
 @NullMarked
 package dev.portolan.daemon.cluster;
 

@@ -35,9 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Tests the {@code portolan backup} commands against a real control node.
- */
+/** Tests the {@code portolan backup} commands against a real control node. */
 @Timeout(120)
 class BackupCommandIT {
     private static final int OBJECT_COUNT = 40;
@@ -64,7 +62,8 @@ class BackupCommandIT {
             node.store().write(List.of(Write.create(key(i), content())));
         }
         commands =
-                new CliFixture(directory, node.store(), new FakeControlCluster(), node.backupSource());
+                new CliFixture(
+                        directory, node.store(), new FakeControlCluster(), node.backupSource());
     }
 
     @AfterEach
@@ -128,7 +127,8 @@ class BackupCommandIT {
         cluster.close();
         assertThat(createBackup(directory.resolve("late")))
                 .satisfies(commandResult -> assertThat(commandResult.exitCode()).isEqualTo(1))
-                .satisfies(commandResult -> assertThat(commandResult.err()).startsWith("error: ").hasLineCount(1));
+                .satisfies(commandResult ->
+                        assertThat(commandResult.err()).startsWith("error: ").hasLineCount(1));
         assertThat(directory.resolve("late")).doesNotExist();
         assertThat(directory.resolve("late.unfinished")).doesNotExist();
     }
@@ -168,7 +168,11 @@ class BackupCommandIT {
         Path dataDir = directory.resolve("home");
         Files.createDirectories(dataDir);
         String[] create = {
-            "backup", "create", directory.resolve("last").toString(), "--data-dir", dataDir.toString()
+            "backup",
+            "create",
+            directory.resolve("last").toString(),
+            "--data-dir",
+            dataDir.toString()
         };
         assertThat(run(create).err()).contains("raft has no journal of a control node in it");
         cluster.close();
@@ -179,7 +183,8 @@ class BackupCommandIT {
         assertThat(created.out())
                 .contains(": 40 objects at revision 40, 4.0 MB\n")
                 .contains("other nodes had after entry ", "may never have been acknowledged");
-        assertThat(run("backup", "verify", directory.resolve("last").toString()).exitCode()).isZero();
+        assertThat(run("backup", "verify", directory.resolve("last").toString()).exitCode())
+                .isZero();
     }
 
     private static ControlNode startSingleNode(Path directory) {

@@ -1,21 +1,21 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.grpc.GrpcApiServer;
 import dev.portolan.api.grpc.StoreBackedPlacementOperations;
 import dev.portolan.api.kube.verb.VerbDispatcher;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.WhatIf;
-import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.rebalance.ObjectiveValue;
+import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.resource.ResourceStore;
 
 import io.vertx.core.Vertx;
@@ -33,7 +33,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A test fixture that runs {@code portolan} commands in this process, against its own gRPC server over TLS.
+ * A test fixture that runs {@code portolan} commands in this process, against its own gRPC server
+ * over TLS.
  */
 final class CliFixture implements AutoCloseable {
     private static final String TOKEN = "secret";
@@ -42,16 +43,19 @@ final class CliFixture implements AutoCloseable {
     private final GrpcApiServer server;
     private final Path kubeconfig;
 
-    /**
- * The exit code, standard output and standard error of a command.
- */
+    /** The exit code, standard output and standard error of a command. */
     record CommandResult(int exitCode, String out, String err) {}
 
     /**
- * Starts the server.
- * @param directory the directory in which to write the {@code kubeconfig} file
- */
-    CliFixture(Path directory, ResourceStore store, ControlCluster cluster, BackupSource backupSource) {
+     * Starts the server.
+     *
+     * @param directory the directory in which to write the {@code kubeconfig} file
+     */
+    CliFixture(
+            Path directory,
+            ResourceStore store,
+            ControlCluster cluster,
+            BackupSource backupSource) {
         CertificateAuthority authority =
                 CertificateAuthority.inMemory("test", InstantSource.system());
         server =
@@ -60,7 +64,9 @@ final class CliFixture implements AutoCloseable {
                         ServingEndpoint.of("127.0.0.1", 0, authority)
                                 .withTokens(
                                         new BearerTokens(
-                                                Map.of(TOKEN, UserIdentity.administrator("admin")))),
+                                                Map.of(
+                                                        TOKEN,
+                                                        UserIdentity.administrator("admin")))),
                         store,
                         placements(store),
                         cluster,
@@ -83,9 +89,7 @@ final class CliFixture implements AutoCloseable {
         return server.port();
     }
 
-    /**
- * Runs a command with the options that connect it to this server.
- */
+    /** Runs a command with the options that connect it to this server. */
     CommandResult runAgainstServer(String... arguments) {
         List<String> allArguments = new ArrayList<>(Arrays.asList(arguments));
         allArguments.addAll(
@@ -97,9 +101,7 @@ final class CliFixture implements AutoCloseable {
         return run(allArguments.toArray(String[]::new));
     }
 
-    /**
- * Runs a command without adding connection options.
- */
+    /** Runs a command without adding connection options. */
     static CommandResult run(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
@@ -123,7 +125,8 @@ final class CliFixture implements AutoCloseable {
                 manifest -> new PlacementPreview.NotSelected("there are no policies"),
                 placement -> Optional.empty(),
                 changes -> new WhatIf.Outcome(store.revision(), List.of()),
-                budget -> new RebalanceProposal(ObjectiveValue.ZERO, ObjectiveValue.ZERO, List.of()),
+                budget ->
+                        new RebalanceProposal(ObjectiveValue.ZERO, ObjectiveValue.ZERO, List.of()),
                 new VerbDispatcher(
                         store,
                         List.of(),

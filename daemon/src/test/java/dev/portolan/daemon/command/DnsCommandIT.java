@@ -48,9 +48,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Tests the standalone resolver, with and without a reachable control cluster.
- */
+/** Tests the standalone resolver, with and without a reachable control cluster. */
 @Timeout(90)
 final class DnsCommandIT {
     private static final Namespace SHOP = new Namespace("shop");
@@ -188,9 +186,7 @@ final class DnsCommandIT {
         assertThat(result.err()).contains("bad:2 - ", "bad:3 - ");
     }
 
-    /**
- * The resolver must work as a drop-in replacement for CoreDNS, without any federation.
- */
+    /** The resolver must work as a drop-in replacement for CoreDNS, without any federation. */
     @Test
     void requiresKubeconfigOnlyForFederatedZones() throws Exception {
         Process standalone = startProcess(0, "whoami");
@@ -237,9 +233,7 @@ final class DnsCommandIT {
         }
     }
 
-    /**
- * Starts {@code portolan dns} in a child process that has no kubeconfig.
- */
+    /** Starts {@code portolan dns} in a child process that has no kubeconfig. */
     private Process startProcess(int port, String plugin) throws IOException {
         Path corefile =
                 Files.writeString(

@@ -15,9 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Tests that every command and subcommand supports {@code --help}.
- */
+/** Tests that every command and subcommand supports {@code --help}. */
 class HelpTest {
     static Stream<List<String>> commands() {
         List<List<String>> paths = new ArrayList<>();

@@ -26,10 +26,12 @@ class NodeJoinFilesTest {
                 .containsExactly(
                         "api.pki: "
                                 + directory
-                                + "/ca.crt is missing: copy the entire directory from a running node",
+                                + "/ca.crt is missing: copy the entire directory from a running"
+                                + " node",
                         "api.pki: "
                                 + directory
-                                + "/ca.key is missing: copy the entire directory from a running node",
+                                + "/ca.key is missing: copy the entire directory from a running"
+                                + " node",
                         "control.tls.certificate: " + directory + "/b.crt cannot be read",
                         "control.tls.key: " + directory + "/b.key cannot be read",
                         "control.tls.authority: " + directory + "/nodes.crt cannot be read");

@@ -14,9 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-/**
- * Tests the {@code portolan nodes} commands over TLS against a fake control cluster.
- */
+/** Tests the {@code portolan nodes} commands over TLS against a fake control cluster. */
 class NodesCommandIT {
     private final FakeControlCluster cluster = new FakeControlCluster();
     @TempDir private Path home;
@@ -74,12 +72,18 @@ class NodesCommandIT {
 
     @Test
     void addsAndRemovesNodesAndTransfersLeadership() {
-        assertThat(commands.runAgainstServer("nodes", "add", "d=10.0.0.4:7443").out()).startsWith("added node d");
-        assertThat(commands.runAgainstServer("nodes", "add", "e=[fd00::5]:7443").exitCode()).isZero();
-        assertThat(commands.runAgainstServer("nodes", "remove", "b").out()).startsWith("removed node b");
-        assertThat(commands.runAgainstServer("nodes", "remove", "b", "--force").exitCode()).isZero();
-        assertThat(commands.runAgainstServer("nodes", "transfer").out()).isEqualTo("b is the leader\n");
-        assertThat(commands.runAgainstServer("nodes", "transfer", "a").out()).isEqualTo("a is the leader\n");
+        assertThat(commands.runAgainstServer("nodes", "add", "d=10.0.0.4:7443").out())
+                .startsWith("added node d");
+        assertThat(commands.runAgainstServer("nodes", "add", "e=[fd00::5]:7443").exitCode())
+                .isZero();
+        assertThat(commands.runAgainstServer("nodes", "remove", "b").out())
+                .startsWith("removed node b");
+        assertThat(commands.runAgainstServer("nodes", "remove", "b", "--force").exitCode())
+                .isZero();
+        assertThat(commands.runAgainstServer("nodes", "transfer").out())
+                .isEqualTo("b is the leader\n");
+        assertThat(commands.runAgainstServer("nodes", "transfer", "a").out())
+                .isEqualTo("a is the leader\n");
 
         assertThat(cluster.requests())
                 .containsExactly(

@@ -18,9 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * Tests that the commands and settings shown in the operator guides are valid.
- */
+/** Tests that the commands and settings shown in the operator guides are valid. */
 class OperatingPageTest {
     private static final Pattern COMMAND =
             Pattern.compile("(?m)^ *portolan (.+)$|`portolan ([^`]+)`");

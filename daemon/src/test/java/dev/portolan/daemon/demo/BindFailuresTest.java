@@ -16,7 +16,8 @@ class BindFailuresTest {
         var listening =
                 new UncheckedIOException(
                         "cannot listen on /127.20.1.1:6443 for fra: " + bind, bind);
-        var failure = new IllegalStateException("startup failed", new ExecutionException(listening));
+        var failure =
+                new IllegalStateException("startup failed", new ExecutionException(listening));
 
         assertThat(BindFailures.explain(failure).orElseThrow())
                 .hasMessageStartingWith("cannot listen on /127.20.1.1:6443 for fra")

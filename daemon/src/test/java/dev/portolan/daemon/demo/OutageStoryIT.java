@@ -16,9 +16,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Runs the equivalent of {@code portolan demo --story} on ephemeral ports.
- */
+/** Runs the equivalent of {@code portolan demo --story} on ephemeral ports. */
 class OutageStoryIT {
     private static final int NETWORK_OCTET = 30;
     private static final Duration DNS_REACTION_TIMEOUT = Duration.ofSeconds(20);

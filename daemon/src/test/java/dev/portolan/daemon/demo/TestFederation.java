@@ -3,10 +3,10 @@ package dev.portolan.daemon.demo;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.security.Kubeconfig;
-import dev.portolan.daemon.node.ComponentLifecycle;
-import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
@@ -16,9 +16,9 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.mover.SharedKey;
-import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import io.vertx.core.Vertx;
 
@@ -42,7 +42,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An in-process federation for integration tests: control nodes, and simulated member clusters with their agents. It is built like {@link DemoFederation}, but on ephemeral ports and without the sample shop. The caller must close it.
+ * An in-process federation for integration tests: control nodes, and simulated member clusters with
+ * their agents. It is built like {@link DemoFederation}, but on ephemeral ports and without the
+ * sample shop. The caller must close it.
  */
 public final class TestFederation implements AutoCloseable {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
@@ -58,8 +60,9 @@ public final class TestFederation implements AutoCloseable {
     private final List<ControlClient> clients = new ArrayList<>();
 
     /**
- * Starts the federation, and waits until every member is Ready and has measured the latency to all others.
- */
+     * Starts the federation, and waits until every member is Ready and has measured the latency to
+     * all others.
+     */
     public static TestFederation start(SimulatedFleetSpec plan, int controlNodes) throws Exception {
         TestFederation federation = new TestFederation(plan, controlNodes);
         try {
@@ -84,7 +87,15 @@ public final class TestFederation implements AutoCloseable {
             List<String> serverNames = List.of(plan.controlAddress());
             ClusterName nearestMember = plan.members().getFirst().name();
             nodes =
-                    new DemoNodes(files, vertx, token, serverNames, nearestMember, false, clock, random)
+                    new DemoNodes(
+                                    files,
+                                    vertx,
+                                    token,
+                                    serverNames,
+                                    nearestMember,
+                                    false,
+                                    clock,
+                                    random)
                             .start(controlNodes, lifecycle);
             for (PortolanNode node : nodes) {
                 clients.add(lifecycle.add("client", client(node, token)));
@@ -128,14 +139,16 @@ public final class TestFederation implements AutoCloseable {
                 .until(() ->
                         members().stream()
                                         .filter(MemberCluster::isReady)
-                                        .filter(joined -> joined.status().latency().size() == peerCount)
+                                        .filter(joined ->
+                                                joined.status().latency().size() == peerCount)
                                         .count()
                                 == peerCount + 1);
     }
 
     /**
- * Returns the MemberCluster manifest. It maps the storage class {@code fast} to the provider's best class.
- */
+     * Returns the MemberCluster manifest. It maps the storage class {@code fast} to the provider's
+     * best class.
+     */
     private static Document memberManifest(SimulatedCluster member) {
         var root = Json.mapper().createObjectNode();
         root.put("apiVersion", "portolan.dev/v1alpha1").put("kind", MemberCluster.KIND);
@@ -155,9 +168,7 @@ public final class TestFederation implements AutoCloseable {
         return Document.wrap(root);
     }
 
-    /**
- * Returns the member's storage class that the federation's class {@code fast} maps to.
- */
+    /** Returns the member's storage class that the federation's class {@code fast} maps to. */
     public static String fastStorageClass(SimulatedCluster member) {
         return member.spec().storageClasses().getLast().name();
     }
@@ -170,38 +181,31 @@ public final class TestFederation implements AutoCloseable {
         return nodes;
     }
 
-    /**
- * Returns a client of the first control node.
- */
+    /** Returns a client of the first control node. */
     public ControlClient client() {
         return clients.getFirst();
     }
 
-    /**
- * Returns a client of the control node with this index.
- */
+    /** Returns a client of the control node with this index. */
     public ControlClient client(int node) {
         return clients.get(node);
     }
 
-    /**
- * Returns the path of a kubeconfig for the first control node.
- */
+    /** Returns the path of a kubeconfig for the first control node. */
     public Path kubeconfig() {
         return files.kubeconfig();
     }
 
     /**
- * Applies manifests through the first node, like {@code kubectl apply -n NAMESPACE}.
- * @return the server's warnings
- */
+     * Applies manifests through the first node, like {@code kubectl apply -n NAMESPACE}.
+     *
+     * @return the server's warnings
+     */
     public List<String> apply(Namespace namespace, List<Document> manifests) {
         return apply(client(), namespace, manifests);
     }
 
-    /**
- * Applies YAML documents through the first node, and returns the server's warnings.
- */
+    /** Applies YAML documents through the first node, and returns the server's warnings. */
     public List<String> apply(Namespace namespace, String yaml) {
         return apply(namespace, KubectlApply.read("the test", yaml));
     }
@@ -225,20 +229,22 @@ public final class TestFederation implements AutoCloseable {
     }
 
     public List<MemberCluster> members() {
-        return client().list(portolanPath(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, "")).stream()
+        return client()
+                .list(portolanPath(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ""))
+                .stream()
                 .map(MemberCluster::read)
                 .toList();
     }
 
     public Optional<Placement> placement(Namespace namespace, String name) {
-        return client().find(portolanPath(ResourceType.PLACEMENTS, namespace, name)).map(Placement::read);
+        return client().find(portolanPath(ResourceType.PLACEMENTS, namespace, name))
+                .map(Placement::read);
     }
 
-    /**
- * Returns true if all desired replicas are placed and ready.
- */
+    /** Returns true if all desired replicas are placed and ready. */
     public static boolean isReady(Placement placement) {
-        int assigned = placement.spec().clusters().stream().mapToInt(share -> share.replicas()).sum();
+        int assigned =
+                placement.spec().clusters().stream().mapToInt(share -> share.replicas()).sum();
         int ready =
                 placement.status().clusters().stream()
                         .mapToInt(Placement.ClusterStatus::ready)
@@ -246,9 +252,7 @@ public final class TestFederation implements AutoCloseable {
         return assigned > 0 && placement.status().unplaced() == 0 && ready == assigned;
     }
 
-    /**
- * Returns the messages of an object's Warning events with the given reason.
- */
+    /** Returns the messages of an object's Warning events with the given reason. */
     public List<String> warnings(Namespace namespace, String object, String reason) {
         return client().list(ControlClient.path(ResourceType.EVENTS, "v1", namespace, "")).stream()
                 .filter(event -> event.text("involvedObject", "name").equals(object))
@@ -258,25 +262,22 @@ public final class TestFederation implements AutoCloseable {
                 .toList();
     }
 
-    /**
- * Returns the API path of an object in Portolan's API group.
- */
+    /** Returns the API path of an object in Portolan's API group. */
     public static String portolanPath(ResourceType type, Namespace namespace, String name) {
         return ControlClient.path(type, "v1alpha1", namespace, name);
     }
 
-    /**
- * Queries the first node's DNS server as a client outside all members.
- */
+    /** Queries the first node's DNS server as a client outside all members. */
     public List<Record> resolve(String name, int type) {
         return resolve(nodes.getFirst(), "127.0.0.1", name, type);
     }
 
     /**
- * Queries a node's DNS server and returns the answer section.
- * @param source the source IP address of the query
- * @param type a record type from {@link org.xbill.DNS.Type}
- */
+     * Queries a node's DNS server and returns the answer section.
+     *
+     * @param source the source IP address of the query
+     * @param type a record type from {@link org.xbill.DNS.Type}
+     */
     public static List<Record> resolve(PortolanNode node, String source, String name, int type) {
         InetSocketAddress server = node.dns().addresses().values().iterator().next();
         try {

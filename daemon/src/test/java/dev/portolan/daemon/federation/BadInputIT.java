@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Applies invalid input to a running federation with the real kubectl. Each mistake must produce one clear message and leave existing objects unchanged.
+ * Applies invalid input to a running federation with the real kubectl. Each mistake must produce
+ * one clear message and leave existing objects unchanged.
  */
 @Timeout(200)
 class BadInputIT {
@@ -56,7 +57,9 @@ class BadInputIT {
     @BeforeAll
     static void start() throws Exception {
         Path binary = ExternalPrograms.kubectl();
-        federation = TestFederation.start(SimulatedFleetSpec.demo().first(1).onFreePorts(NETWORK_OCTET), 1);
+        federation =
+                TestFederation.start(
+                        SimulatedFleetSpec.demo().first(1).onFreePorts(NETWORK_OCTET), 1);
         kubectl = new IsolatedKubectl(binary, federation.kubeconfig(), home);
         assertThat(kubectl.apply("web.yaml", DEPLOYMENT))
                 .isEqualTo(new IsolatedKubectl.Result(0, "deployment.apps/web created\n", ""));
@@ -202,7 +205,9 @@ class BadInputIT {
                                 .extracting(Condition::message)
                                 .asString()
                                 .startsWith("Secret portolan-system/member-lisbon, key ca.crt: "));
-        assertThat(readyCondition(new ClusterName("aws-frankfurt"))).get().matches(Condition::isTrue);
+        assertThat(readyCondition(new ClusterName("aws-frankfurt")))
+                .get()
+                .matches(Condition::isTrue);
     }
 
     @Test
@@ -245,7 +250,9 @@ class BadInputIT {
                                 .containsPattern(
                                         "Warning +KubeconfigInvalid .*"
                                                 + Pattern.quote(expectedError)));
-        assertThat(readyCondition(new ClusterName("aws-frankfurt"))).get().matches(Condition::isTrue);
+        assertThat(readyCondition(new ClusterName("aws-frankfurt")))
+                .get()
+                .matches(Condition::isTrue);
     }
 
     @Test
@@ -265,15 +272,17 @@ class BadInputIT {
     }
 
     /**
- * Asserts that applying the manifest fails with this error and changes no Deployment or policy.
- * @param expectedError the expected error, with FILE in place of the manifest's path
- */
+     * Asserts that applying the manifest fails with this error and changes no Deployment or policy.
+     *
+     * @param expectedError the expected error, with FILE in place of the manifest's path
+     */
     private static void assertRejected(String manifest, String expectedError)
             throws IOException, InterruptedException {
         List<String> before = storedSpecs();
         IsolatedKubectl.Result result = kubectl.apply("refused.yaml", manifest);
         String file = home.resolve("refused.yaml").toString();
-        assertThat(result).isEqualTo(new IsolatedKubectl.Result(1, "", expectedError.replace("FILE", file)));
+        assertThat(result)
+                .isEqualTo(new IsolatedKubectl.Result(1, "", expectedError.replace("FILE", file)));
         assertThat(storedSpecs()).isEqualTo(before);
     }
 

@@ -2,8 +2,8 @@ package dev.portolan.daemon.federation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 

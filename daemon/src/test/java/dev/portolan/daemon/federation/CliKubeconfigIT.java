@@ -9,12 +9,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.daemon.node.ComponentLifecycle;
-import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.SecretData;
@@ -49,7 +49,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Tests that kubectl and the CLI's HTTP and gRPC clients interpret a kubeconfig alike: all authenticate as the same user, or all fail.
+ * Tests that kubectl and the CLI's HTTP and gRPC clients interpret a kubeconfig alike: all
+ * authenticate as the same user, or all fail.
  */
 @Timeout(120)
 class CliKubeconfigIT {
@@ -204,8 +205,11 @@ class CliKubeconfigIT {
                     o:ann       | server: 'https://api.example.org:$PORT', proxy-url: 'http://$PROXY', certificate-authority: corporate/ca.crt | token: $ANN
                     """)
     void authenticatesAsKubectlDoes(String expected, String cluster, String user) throws Exception {
-        assertThat(usernameViaKubectl(writeKubeconfig(cluster, user), "")).as("kubectl").isEqualTo(expected);
-        String file = writeKubeconfig(cluster, user); // again, since kubectl saves a refreshed token
+        assertThat(usernameViaKubectl(writeKubeconfig(cluster, user), ""))
+                .as("kubectl")
+                .isEqualTo(expected);
+        String file =
+                writeKubeconfig(cluster, user); // again, since kubectl saves a refreshed token
 
         assertThat(usernameViaHttp(file, "")).startsWith(expected);
         assertThat(usernameViaGrpc(file)).startsWith(expected);
@@ -245,7 +249,8 @@ class CliKubeconfigIT {
     void savesARefreshedTokenForKubectl(boolean rotates, String refreshToken) throws Exception {
         issuer.rotatesRefreshToken.set(rotates);
         String file =
-                writeKubeconfig("$OWN", "auth-provider: {name: oidc, config: {$IDP, id-token: $EXPIRED}}");
+                writeKubeconfig(
+                        "$OWN", "auth-provider: {name: oidc, config: {$IDP, id-token: $EXPIRED}}");
 
         assertThat(usernameViaHttp(file, "")).isEqualTo("o:refreshed");
 
@@ -305,7 +310,9 @@ class CliKubeconfigIT {
     @Test
     void keepsTheServersPathAndSendsNoTokenWithoutTls() throws Exception {
         String file =
-                writeKubeconfig("server: 'http://$PROXY/clusters/one/'", "token: $ANN, as: bob, as-uid: u7");
+                writeKubeconfig(
+                        "server: 'http://$PROXY/clusters/one/'",
+                        "token: $ANN, as: bob, as-uid: u7");
 
         assertThat(usernameViaHttp(file, ""))
                 .isEqualTo("/clusters/one" + REVIEWS_PATH + " null u7")
@@ -364,9 +371,7 @@ class CliKubeconfigIT {
         }
     }
 
-    /**
- * Requests a backup and returns the authorization error, which starts with the user name.
- */
+    /** Requests a backup and returns the authorization error, which starts with the user name. */
     private static String usernameViaGrpc(String file) throws Exception {
         try (var client = new BackupClient(Kubeconfig.find(file, Map.of()), node.grpc().port())) {
             client.write(OutputStream.nullOutputStream(), _ -> {});

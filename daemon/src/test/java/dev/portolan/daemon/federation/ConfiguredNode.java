@@ -1,15 +1,15 @@
 package dev.portolan.daemon.federation;
 
 import dev.portolan.api.security.BearerTokens;
-import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.Portolan;
-import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.GrpcCaller;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 
 import io.vertx.core.Vertx;
 
@@ -24,7 +24,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A test fixture that runs a control node in this process, from a settings file in its own directory.
+ * A test fixture that runs a control node in this process, from a settings file in its own
+ * directory.
  */
 record ConfiguredNode(PortolanNode node, Path directory) {
     static final String ADMIN_TOKEN = "of-a-test";
@@ -45,7 +46,10 @@ record ConfiguredNode(PortolanNode node, Path directory) {
                   listen: "127.0.0.1:0"
                   pki: "%s"
                 """
-                                .formatted(directory.getFileName(), directory, directory.resolve("pki"))
+                                .formatted(
+                                        directory.getFileName(),
+                                        directory,
+                                        directory.resolve("pki"))
                         + extraYaml);
     }
 
@@ -95,7 +99,11 @@ record ConfiguredNode(PortolanNode node, Path directory) {
         String settings =
                 "  oidc: {issuerUrl: '%s', caFile: '%s', clientId: portolan, usernameClaim: email, %s}\n"
                         .formatted(issuer.url(), issuer.caFile, oidc);
-        return start(writeSettings(directory, settings + extraYaml), vertx, InstantSource.system(), lifecycle);
+        return start(
+                writeSettings(directory, settings + extraYaml),
+                vertx,
+                InstantSource.system(),
+                lifecycle);
     }
 
     GrpcCaller grpcCaller() {

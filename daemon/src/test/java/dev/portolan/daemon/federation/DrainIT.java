@@ -18,9 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Tests {@code portolan drain} and {@code drain --undo} against a running federation.
- */
+/** Tests {@code portolan drain} and {@code drain --undo} against a running federation. */
 @Timeout(200)
 class DrainIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
@@ -55,7 +53,8 @@ class DrainIT {
                           containers:
                             - {name: main, image: "registry.example.org/web:1"}
                     """);
-            await().atMost(AWAIT_TIMEOUT).until(() -> readyClusters(federation).containsAll(members));
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> readyClusters(federation).containsAll(members));
             String drained = members.getFirst();
 
             String output = run(federation, 0, "drain", drained);
@@ -63,8 +62,10 @@ class DrainIT {
             assertThat(output)
                     .contains("placements remaining on " + drained + ": 1", drained + " is empty");
             assertThat(readyClusters(federation)).containsExactly(members.getLast());
-            assertThat(run(federation, 0, "drain", "--undo", drained)).contains("is schedulable again");
-            await().atMost(AWAIT_TIMEOUT).until(() -> readyClusters(federation).containsAll(members));
+            assertThat(run(federation, 0, "drain", "--undo", drained))
+                    .contains("is schedulable again");
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> readyClusters(federation).containsAll(members));
             federation.apply(
                     DEFAULT,
                     """
@@ -77,9 +78,13 @@ class DrainIT {
                       clusterAffinity: {clusterNames: [%s]}
                     """
                             .formatted(drained));
-            await().atMost(AWAIT_TIMEOUT).until(() -> readyClusters(federation).equals(List.of(drained)));
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> readyClusters(federation).equals(List.of(drained)));
             assertThat(run(federation, 1, "drain", drained))
-                    .contains("these workloads cannot leave " + drained, "deployment/web", "names only [");
+                    .contains(
+                            "these workloads cannot leave " + drained,
+                            "deployment/web",
+                            "names only [");
             assertThat(run(federation, 1, "drain", "nowhere"))
                     .contains("there is no member nowhere; there are " + members);
         }

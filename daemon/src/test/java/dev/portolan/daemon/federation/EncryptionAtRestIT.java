@@ -11,10 +11,10 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.control.encryption.EncryptionStatus;
 import dev.portolan.control.encryption.SecretKeyset;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.resource.Document;
 
 import io.vertx.core.Vertx;
@@ -38,7 +38,8 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /**
- * Runs the encryption procedures of docs/security.md on three nodes, and searches their files for plaintext Secret values.
+ * Runs the encryption procedures of docs/security.md on three nodes, and searches their files for
+ * plaintext Secret values.
  */
 @Timeout(180)
 class EncryptionAtRestIT {
@@ -134,7 +135,11 @@ class EncryptionAtRestIT {
     }
 
     private Path backup(String name) {
-        assertThat(nodes.getFirst().runAsAdmin("backup", "create", directory.resolve(name)).exitCode()).isZero();
+        assertThat(
+                        nodes.getFirst()
+                                .runAsAdmin("backup", "create", directory.resolve(name))
+                                .exitCode())
+                .isZero();
         return directory.resolve(name);
     }
 

@@ -100,9 +100,11 @@ final class FakeOidcIssuer {
     }
 
     /**
- * Returns a signed ID token for the user {@code ann}.
- * @param claimOverrides claims to override, as JSON members with single quotes; a null value removes the claim
- */
+     * Returns a signed ID token for the user {@code ann}.
+     *
+     * @param claimOverrides claims to override, as JSON members with single quotes; a null value
+     *     removes the claim
+     */
     String token(String claimOverrides) {
         try {
             return token(claimOverrides, JWSAlgorithm.RS256, new RSASSASigner(key));
@@ -111,7 +113,8 @@ final class FakeOidcIssuer {
         }
     }
 
-    String token(String claimOverrides, JWSAlgorithm algorithm, JWSSigner signer) throws JOSEException {
+    String token(String claimOverrides, JWSAlgorithm algorithm, JWSSigner signer)
+            throws JOSEException {
         ObjectNode claims =
                 Json.mapper()
                         .createObjectNode()

@@ -7,20 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A test fixture that runs the real kubectl with its own home and cache directories.
- */
+/** A test fixture that runs the real kubectl with its own home and cache directories. */
 record IsolatedKubectl(Path binary, Path kubeconfig, Path home) {
     private static final int TIMEOUT_SECONDS = 60;
 
-    /**
- * The exit code, standard output and standard error of one invocation.
- */
+    /** The exit code, standard output and standard error of one invocation. */
     record Result(int exitCode, String out, String err) {}
 
-    /**
- * Writes the manifest to a file and runs {@code kubectl apply -f} on it.
- */
+    /** Writes the manifest to a file and runs {@code kubectl apply -f} on it. */
     Result apply(String fileName, String manifest) throws IOException, InterruptedException {
         Path file = home.resolve(fileName);
         Files.writeString(file, manifest);

@@ -11,21 +11,25 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A test fixture that drives a running federation with the real kubectl, in the namespace {@code default}.
+ * A test fixture that drives a running federation with the real kubectl, in the namespace {@code
+ * default}.
  */
 record KubectlFederation(TestFederation federation, IsolatedKubectl kubectl)
         implements AutoCloseable {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
- * Starts a federation. Skips the test if kubectl is not installed.
- * @param networkOctet the second octet of the members' loopback addresses; use a different one in each test class
- * @param home kubectl's home directory
- */
+     * Starts a federation. Skips the test if kubectl is not installed.
+     *
+     * @param networkOctet the second octet of the members' loopback addresses; use a different one
+     *     in each test class
+     * @param home kubectl's home directory
+     */
     static KubectlFederation start(int memberCount, int networkOctet, Path home) throws Exception {
         Path binary = ExternalPrograms.kubectl();
         TestFederation federation =
-                TestFederation.start(SimulatedFleetSpec.demo().first(memberCount).onFreePorts(networkOctet), 1);
+                TestFederation.start(
+                        SimulatedFleetSpec.demo().first(memberCount).onFreePorts(networkOctet), 1);
         return new KubectlFederation(
                 federation, new IsolatedKubectl(binary, federation.kubeconfig(), home));
     }
@@ -35,18 +39,14 @@ record KubectlFederation(TestFederation federation, IsolatedKubectl kubectl)
         assertThat(result.exitCode()).as(result.err()).isZero();
     }
 
-    /**
- * Runs kubectl, asserts that it succeeds, and returns its standard output.
- */
+    /** Runs kubectl, asserts that it succeeds, and returns its standard output. */
     String run(String... arguments) throws Exception {
         IsolatedKubectl.Result result = kubectl.run(arguments);
         assertThat(result.exitCode()).as(result.err()).isZero();
         return result.out();
     }
 
-    /**
- * Waits until a JSONPath expression on a Deployment's Placement yields the expected text.
- */
+    /** Waits until a JSONPath expression on a Deployment's Placement yields the expected text. */
     void awaitPlacementField(String deployment, String jsonPath, String expected) {
         await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->

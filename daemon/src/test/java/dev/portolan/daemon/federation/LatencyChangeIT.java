@@ -23,7 +23,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Tests that a latency change reaches the agents' probes, the scheduler and DNS. The clients are in Virginia, and the workload can run in Frankfurt or London.
+ * Tests that a latency change reaches the agents' probes, the scheduler and DNS. The clients are in
+ * Virginia, and the workload can run in Frankfurt or London.
  */
 @Timeout(300)
 class LatencyChangeIT {
@@ -40,7 +41,9 @@ class LatencyChangeIT {
 
     @BeforeAll
     static void start() throws Exception {
-        federation = TestFederation.start(SimulatedFleetSpec.demo().first(3).onFreePorts(NETWORK_OCTET), 1);
+        federation =
+                TestFederation.start(
+                        SimulatedFleetSpec.demo().first(3).onFreePorts(NETWORK_OCTET), 1);
     }
 
     @AfterAll
@@ -53,7 +56,9 @@ class LatencyChangeIT {
     @BeforeEach
     void makeLondonNearest() {
         setRoundTrips(NEAR_MILLIS, FAR_MILLIS);
-        await().atMost(AWAIT_TIMEOUT).until(() -> isMeasuredAs(NEAR_MILLIS, LONDON) && isMeasuredAs(FAR_MILLIS, FRANKFURT));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        isMeasuredAs(NEAR_MILLIS, LONDON) && isMeasuredAs(FAR_MILLIS, FRANKFURT));
     }
 
     @Test
@@ -75,7 +80,9 @@ class LatencyChangeIT {
 
         setRoundTrips(FAR_MILLIS, NEAR_MILLIS);
 
-        await().atMost(AWAIT_TIMEOUT).until(() -> isMeasuredAs(FAR_MILLIS, LONDON) && isMeasuredAs(NEAR_MILLIS, FRANKFURT));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        isMeasuredAs(FAR_MILLIS, LONDON) && isMeasuredAs(NEAR_MILLIS, FRANKFURT));
         Placement moved = awaitPlacedOn("counter", FRANKFURT);
         assertThat(moved.status().history()).hasSizeGreaterThanOrEqualTo(2);
         assertThat(moved.status().history().getFirst().clusters())
@@ -122,8 +129,9 @@ class LatencyChangeIT {
     }
 
     /**
- * Returns true if Virginia measures this round-trip time to the member, allowing 100 ms more on a busy machine.
- */
+     * Returns true if Virginia measures this round-trip time to the member, allowing 100 ms more on
+     * a busy machine.
+     */
     private static boolean isMeasuredAs(double millis, ClusterName member) {
         double measured =
                 LatencyMatrix.of(federation.members()).between(VIRGINIA, member).orElse(0);

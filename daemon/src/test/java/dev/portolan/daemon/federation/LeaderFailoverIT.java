@@ -3,9 +3,9 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -35,7 +35,9 @@ class LeaderFailoverIT {
 
     @BeforeEach
     void start() throws Exception {
-        federation = TestFederation.start(SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET), 3);
+        federation =
+                TestFederation.start(
+                        SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET), 3);
     }
 
     @AfterEach
@@ -87,7 +89,8 @@ class LeaderFailoverIT {
 
     private void awaitReady(int node, String deployment) {
         String path =
-                TestFederation.portolanPath(ResourceType.PLACEMENTS, DEFAULT, deployment + "-deployment");
+                TestFederation.portolanPath(
+                        ResourceType.PLACEMENTS, DEFAULT, deployment + "-deployment");
         await(deployment + " is ready according to node " + node)
                 .atMost(AWAIT_TIMEOUT)
                 .until(() -> {
@@ -102,7 +105,8 @@ class LeaderFailoverIT {
                 .untilAsserted(() ->
                         assertThat(answers(node, service))
                                 .containsExactlyInAnyOrder(
-                                        "127." + NETWORK_OCTET + ".1.1", "127." + NETWORK_OCTET + ".2.1"));
+                                        "127." + NETWORK_OCTET + ".1.1",
+                                        "127." + NETWORK_OCTET + ".2.1"));
     }
 
     private static List<String> answers(PortolanNode node, String service) {

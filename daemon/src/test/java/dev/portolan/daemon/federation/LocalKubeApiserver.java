@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A test fixture that runs a real kube-apiserver and etcd on loopback. There are no controllers or kubelets, so applied objects are only stored.
+ * A test fixture that runs a real kube-apiserver and etcd on loopback. There are no controllers or
+ * kubelets, so applied objects are only stored.
  */
 final class LocalKubeApiserver implements AutoCloseable {
     private static final String TOKEN = "of-a-test";
@@ -38,7 +39,8 @@ final class LocalKubeApiserver implements AutoCloseable {
         int etcdPeerPort = freePort();
         int apiPort = freePort();
         Path certificates = Files.createDirectories(directory.resolve("certificates"));
-        Path key = Files.writeString(directory.resolve("accounts.key"), generateServiceAccountKey());
+        Path key =
+                Files.writeString(directory.resolve("accounts.key"), generateServiceAccountKey());
         Path tokens =
                 Files.writeString(
                         directory.resolve("tokens"), TOKEN + ",admin,admin,system:masters\n");
@@ -77,9 +79,7 @@ final class LocalKubeApiserver implements AutoCloseable {
                         .toYaml());
     }
 
-    /**
- * Starts etcd and kube-apiserver, with their files in the given directory.
- */
+    /** Starts etcd and kube-apiserver, with their files in the given directory. */
     static LocalKubeApiserver start(Path directory, String... apiServerFlags) throws Exception {
         Path etcd = ExternalPrograms.require("etcd");
         Path apiServer = ExternalPrograms.require("kube-apiserver");
@@ -106,16 +106,12 @@ final class LocalKubeApiserver implements AutoCloseable {
                         .start());
     }
 
-    /**
- * Returns the path of an administrator's kubeconfig.
- */
+    /** Returns the path of an administrator's kubeconfig. */
     Path kubeconfig() {
         return directory.resolve("kubeconfig");
     }
 
-    /**
- * Returns a new PEM key for signing service account tokens.
- */
+    /** Returns a new PEM key for signing service account tokens. */
     private static String generateServiceAccountKey() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);

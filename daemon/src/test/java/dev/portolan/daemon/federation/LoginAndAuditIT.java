@@ -18,8 +18,8 @@ import dev.portolan.api.grpc.v1.ObjectType;
 import dev.portolan.api.grpc.v1.PlaceBatchRequest;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.ReplicaServiceGrpcClient;
-import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -45,7 +45,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tests OIDC authentication and the audit log. With {@code -Dportolan.peer=true}, the same cases run against a real kube-apiserver and record its audit events as the golden file.
+ * Tests OIDC authentication and the audit log. With {@code -Dportolan.peer=true}, the same cases
+ * run against a real kube-apiserver and record its audit events as the golden file.
  */
 @Timeout(180)
 class LoginAndAuditIT {
@@ -69,7 +70,9 @@ class LoginAndAuditIT {
         issuer = new FakeOidcIssuer(vertx, directory.resolve("issuer"));
         log = directory.resolve("audit.log");
         Kubeconfig access =
-                Kubeconfig.find((USE_KUBE_APISERVER ? startKubeApiserver() : startNode(vertx)).toString(), Map.of());
+                Kubeconfig.find(
+                        (USE_KUBE_APISERVER ? startKubeApiserver() : startNode(vertx)).toString(),
+                        Map.of());
         api = BearerTokenClient.open(access, LIFECYCLE);
         await().atMost(AWAIT_TIMEOUT)
                 .ignoreExceptions()
@@ -191,10 +194,22 @@ class LoginAndAuditIT {
                         api.send(ADMIN_TOKEN, "GET", CONFIG_MAPS_PATH + "/ignored", ""),
                         api.send(ADMIN_TOKEN, "POST", CONFIG_MAPS_PATH, configMap),
                         api.send(ADMIN_TOKEN, "POST", CONFIG_MAPS_PATH, configMap),
-                        api.send(ADMIN_TOKEN, "PATCH", CONFIG_MAPS_PATH + "/a", "{'data': {'k': 'w'}}"),
+                        api.send(
+                                ADMIN_TOKEN,
+                                "PATCH",
+                                CONFIG_MAPS_PATH + "/a",
+                                "{'data': {'k': 'w'}}"),
                         api.send(ADMIN_TOKEN, "PUT", CONFIG_MAPS_PATH + "/a", configMap),
-                        api.send(ADMIN_TOKEN, "GET", CONFIG_MAPS_PATH + "?fieldSelector=metadata.name%3Da", ""),
-                        api.send(ADMIN_TOKEN, "GET", CONFIG_MAPS_PATH + "?watch=true&timeoutSeconds=1", ""),
+                        api.send(
+                                ADMIN_TOKEN,
+                                "GET",
+                                CONFIG_MAPS_PATH + "?fieldSelector=metadata.name%3Da",
+                                ""),
+                        api.send(
+                                ADMIN_TOKEN,
+                                "GET",
+                                CONFIG_MAPS_PATH + "?watch=true&timeoutSeconds=1",
+                                ""),
                         api.send(ADMIN_TOKEN, "GET", "/api/v1/namespaces/default", ""),
                         api.send(
                                 ADMIN_TOKEN,
@@ -379,7 +394,11 @@ class LoginAndAuditIT {
                                 "GET",
                                 configMapsPath + "?WATCH=1&FIELDSELECTOR=metadata.name=ignored",
                                 ""),
-                        api.send(ADMIN_TOKEN, "GET", configMapsPath + "?fieldSelector=metadata.name=x!=y", ""));
+                        api.send(
+                                ADMIN_TOKEN,
+                                "GET",
+                                configMapsPath + "?fieldSelector=metadata.name=x!=y",
+                                ""));
 
         assertThat(Document.parse(responses.getLast().body()).items("items")).isEmpty();
         await().untilAsserted(() ->

@@ -8,8 +8,8 @@ import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Tests registering a member cluster with only a Secret that holds a kubeconfig, as other federation systems do.
+ * Tests registering a member cluster with only a Secret that holds a kubeconfig, as other
+ * federation systems do.
  */
 @Timeout(200)
 class MemberKubeconfigIT {

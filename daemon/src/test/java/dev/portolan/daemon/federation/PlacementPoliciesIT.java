@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Tests the placement features that docs/comparison.md compares with other multi-cluster schedulers. Each case applies a policy with the real kubectl and checks the resulting Placement.
+ * Tests the placement features that docs/comparison.md compares with other multi-cluster
+ * schedulers. Each case applies a policy with the real kubectl and checks the resulting Placement.
  */
 @Timeout(200)
 class PlacementPoliciesIT {
@@ -27,9 +28,7 @@ class PlacementPoliciesIT {
     @TempDir private static Path home;
     private static KubectlFederation federation;
 
-    /**
- * Starts five members at three sites. Tokyo is tainted, and Oregon is the cheapest.
- */
+    /** Starts five members at three sites. Tokyo is tainted, and Oregon is the cheapest. */
     @BeforeAll
     static void start() throws Exception {
         federation = KubectlFederation.start(5, NETWORK_OCTET, home);
@@ -175,16 +174,20 @@ class PlacementPoliciesIT {
     }
 
     /**
- * Returns one test case.
- * @param expectedPlacement a regular expression for the acceptable {@code cluster=replicas} lists
- */
-    private static Arguments policyCase(String name, int replicas, String policy, String expectedPlacement) {
+     * Returns one test case.
+     *
+     * @param expectedPlacement a regular expression for the acceptable {@code cluster=replicas}
+     *     lists
+     */
+    private static Arguments policyCase(
+            String name, int replicas, String policy, String expectedPlacement) {
         return Arguments.of(name, replicas, policy, expectedPlacement);
     }
 
     @ParameterizedTest(name = "{0}: {3}")
     @MethodSource("policies")
-    void placesReplicasAccordingToPolicy(String name, int replicas, String policy, String expectedPlacement) throws Exception {
+    void placesReplicasAccordingToPolicy(
+            String name, int replicas, String policy, String expectedPlacement) throws Exception {
         federation.apply(
                 """
                 apiVersion: portolan.dev/v1alpha1

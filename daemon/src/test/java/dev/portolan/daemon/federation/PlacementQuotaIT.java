@@ -21,9 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * Tests a PlacementQuota across two member clusters, through kubectl.
- */
+/** Tests a PlacementQuota across two member clusters, through kubectl. */
 @Timeout(200)
 class PlacementQuotaIT {
     private static final int NETWORK_OCTET = 36;
@@ -37,7 +35,9 @@ class PlacementQuotaIT {
     @BeforeAll
     static void start() throws Exception {
         Path binary = ExternalPrograms.kubectl();
-        federation = TestFederation.start(SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET), 1);
+        federation =
+                TestFederation.start(
+                        SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET), 1);
         kubectl = new IsolatedKubectl(binary, federation.kubeconfig(), home);
         apply(
                 """
@@ -62,8 +62,7 @@ class PlacementQuotaIT {
     }
 
     @Test
-    void blocksExcessReplicasUntilRaisedAndEvictsNothingWhenLowered()
-            throws Exception {
+    void blocksExcessReplicasUntilRaisedAndEvictsNothingWhenLowered() throws Exception {
         apply(quota("400m"));
         apply(deployment("base", 1));
         awaitPlaced("base", 1, 0);
@@ -75,7 +74,8 @@ class PlacementQuotaIT {
                         + " fits 3 of 5 replicas";
         assertThat(kubectl.run("describe", "placement", "web-deployment", "-n", "team").out())
                 .contains(expectedReason);
-        assertThat(kubectl.run("get", "events", "-n", "team").out()).contains("Unplaced", expectedReason);
+        assertThat(kubectl.run("get", "events", "-n", "team").out())
+                .contains("Unplaced", expectedReason);
         awaitUsed("requests.cpu: 400m/400m");
 
         apply(quota("1"));

@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Tests preemption, gang scheduling, cost and CEL affinity through the real kubectl. Pods request six cores, so only a few fit in the member clusters.
+ * Tests preemption, gang scheduling, cost and CEL affinity through the real kubectl. Pods request
+ * six cores, so only a few fit in the member clusters.
  */
 @Timeout(200)
 class PriorityIT {
@@ -69,7 +70,8 @@ class PriorityIT {
 
         federation.apply(deployment("urgent", 1, "", "priorityClassName: urgent"));
         federation.awaitPlacementField("urgent", "{.spec.clusters[*].replicas}", "1");
-        federation.awaitPlacementField("batch", "{.status.unplaced}", Integer.toString(unplaced + 1));
+        federation.awaitPlacementField(
+                "batch", "{.status.unplaced}", Integer.toString(unplaced + 1));
         federation.awaitPlacementField("batch", "{.status.preempted}", "1");
         assertThat(federation.run("get", "events"))
                 .contains("Preempted", "for deployment/urgent, which has");
@@ -177,7 +179,8 @@ class PriorityIT {
                 .formatted(name, spec);
     }
 
-    private static String deployment(String name, int replicas, String annotations, String extraPodSpec) {
+    private static String deployment(
+            String name, int replicas, String annotations, String extraPodSpec) {
         return """
         apiVersion: apps/v1
         kind: Deployment

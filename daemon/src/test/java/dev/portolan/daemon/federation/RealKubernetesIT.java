@@ -41,7 +41,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Tests a real kube-apiserver as a member cluster, and as the source of the {@code kubernetes} DNS plugin.
+ * Tests a real kube-apiserver as a member cluster, and as the source of the {@code kubernetes} DNS
+ * plugin.
  */
 @Timeout(300)
 class RealKubernetesIT {
@@ -101,8 +102,9 @@ class RealKubernetesIT {
             """;
 
     /**
- * The endpoints of the propagated Service. The test applies them, because no EndpointSlice controller runs.
- */
+     * The endpoints of the propagated Service. The test applies them, because no EndpointSlice
+     * controller runs.
+     */
     private static final String ENDPOINTS =
             """
             apiVersion: discovery.k8s.io/v1
@@ -121,11 +123,15 @@ class RealKubernetesIT {
     static void start() throws Exception {
         Path binary = ExternalPrograms.kubectl();
         kubernetes =
-                Optional.of(LocalKubeApiserver.start(Files.createDirectories(home.resolve("real"))));
+                Optional.of(
+                        LocalKubeApiserver.start(Files.createDirectories(home.resolve("real"))));
         memberKubectl = new IsolatedKubectl(binary, kubernetes.get().kubeconfig(), home);
-        await().atMost(AWAIT_TIMEOUT).until(() -> memberKubectl.run("get", "--raw", "/readyz").exitCode() == 0);
-        await().atMost(AWAIT_TIMEOUT).until(() -> memberKubectl.apply("node", NODE).exitCode() == 0);
-        runInMember("patch", "node", "one", "--subresource=status", "--type=merge", "-p", NODE_STATUS);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> memberKubectl.run("get", "--raw", "/readyz").exitCode() == 0);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> memberKubectl.apply("node", NODE).exitCode() == 0);
+        runInMember(
+                "patch", "node", "one", "--subresource=status", "--type=merge", "-p", NODE_STATUS);
         runInMember("taint", "node", "one", "node.kubernetes.io/not-ready-");
     }
 
@@ -140,9 +146,11 @@ class RealKubernetesIT {
     void propagatesWorkloadToRealApiServerAndExportsItsService() throws Exception {
         SimulatedFleetSpec plan = SimulatedFleetSpec.demo().first(1).onFreePorts(NETWORK_OCTET);
         try (TestFederation federation = TestFederation.start(plan, 1)) {
-            IsolatedKubectl controlKubectl = new IsolatedKubectl(memberKubectl.binary(), federation.kubeconfig(), home);
+            IsolatedKubectl controlKubectl =
+                    new IsolatedKubectl(memberKubectl.binary(), federation.kubeconfig(), home);
             String kubeconfig = Files.readString(kubernetes.orElseThrow().kubeconfig());
-            assertThat(controlKubectl.apply("member", memberManifests(kubeconfig)).exitCode()).isZero();
+            assertThat(controlKubectl.apply("member", memberManifests(kubeconfig)).exitCode())
+                    .isZero();
             await().atMost(AWAIT_TIMEOUT)
                     .until(() ->
                             federation.members().stream()
@@ -152,7 +160,10 @@ class RealKubernetesIT {
             assertThat(controlKubectl.apply("shop", SHOP).err()).isEmpty();
             await().atMost(AWAIT_TIMEOUT)
                     .until(() ->
-                            memberKubectl.run("get", "deployment,service,configmap", "cart").exitCode() == 0);
+                            memberKubectl
+                                            .run("get", "deployment,service,configmap", "cart")
+                                            .exitCode()
+                                    == 0);
             assertThat(runInMember("get", "deployment", "cart", "-o", "jsonpath={.spec.replicas}"))
                     .isEqualTo("2");
             assertThat(memberKubectl.apply("endpoints", ENDPOINTS).err()).isEmpty();
@@ -164,26 +175,31 @@ class RealKubernetesIT {
                                     .extracting(Record::rdataToString)
                                     .containsExactly("192.0.2.1"));
             await().atMost(AWAIT_TIMEOUT)
-                    .until(() -> memberKubectl.run("get", "service", "portolan-import-cart").exitCode() == 0);
+                    .until(() ->
+                            memberKubectl.run("get", "service", "portolan-import-cart").exitCode()
+                                    == 0);
 
-            assertThat(controlKubectl.run("set", "image", "deployment/cart", "server=cart:2").exitCode())
+            assertThat(
+                            controlKubectl
+                                    .run("set", "image", "deployment/cart", "server=cart:2")
+                                    .exitCode())
                     .isZero();
             await().atMost(AWAIT_TIMEOUT)
                     .until(() ->
                             runInMember("get", "deployment", "cart", "-o", "jsonpath={..image}")
                                     .equals("cart:2"));
             assertThat(controlKubectl.run("delete", "deployment", "cart").exitCode()).isZero();
-            await().atMost(AWAIT_TIMEOUT).until(() -> memberKubectl.run("get", "deployment", "cart").exitCode() != 0);
+            await().atMost(AWAIT_TIMEOUT)
+                    .until(() -> memberKubectl.run("get", "deployment", "cart").exitCode() != 0);
         }
     }
 
-    /**
- * The DNS server takes the place of the cluster's CoreDNS.
- */
+    /** The DNS server takes the place of the cluster's CoreDNS. */
     @Test
     void servesClusterDnsFromRealApiServer() throws Exception {
         assertThat(
-                        memberKubectl.apply(
+                        memberKubectl
+                                .apply(
                                         "web",
                                         """
                                         apiVersion: v1
@@ -258,8 +274,8 @@ class RealKubernetesIT {
     }
 
     /**
- * Runs kubectl against the real API server, asserts that it succeeds, and returns its output.
- */
+     * Runs kubectl against the real API server, asserts that it succeeds, and returns its output.
+     */
     private static String runInMember(String... arguments) throws Exception {
         IsolatedKubectl.Result result = memberKubectl.run(arguments);
         assertThat(result.exitCode()).as(result.err()).isZero();

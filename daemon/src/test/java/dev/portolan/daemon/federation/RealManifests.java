@@ -13,17 +13,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A test fixture that loads third-party manifests written for a single cluster. They are read from {@code shared/data/manifests} next to the repository, or from the data directory in the system property {@code portolan.data}.
+ * A test fixture that loads third-party manifests written for a single cluster. They are read from
+ * {@code shared/data/manifests} next to the repository, or from the data directory in the system
+ * property {@code portolan.data}.
  */
 record RealManifests(Path root) {
-    /**
- * The API versions of Istio and Kustomize, which a plain cluster does not serve.
- */
+    /** The API versions of Istio and Kustomize, which a plain cluster does not serve. */
     private static final String ADD_ON_API_VERSIONS = ".*istio\\.io/.*|kustomize\\..*";
 
-    /**
- * Locates the manifests; empty if the directory does not exist.
- */
+    /** Locates the manifests; empty if the directory does not exist. */
     static Optional<RealManifests> find() {
         String configured = System.getProperty("portolan.data", "");
         if (!configured.isEmpty()) {
@@ -47,31 +45,26 @@ record RealManifests(Path root) {
     }
 
     /**
- * Returns Online Boutique, a shop of eleven services, with its network policies and without its Istio objects.
- */
+     * Returns Online Boutique, a shop of eleven services, with its network policies and without its
+     * Istio objects.
+     */
     List<Document> onlineBoutique() {
         List<Document> objects = new ArrayList<>(read("online-boutique"));
         objects.addAll(read("online-boutique/network-policies"));
         return objects;
     }
 
-    /**
- * Returns the Kubernetes guestbook example, without its legacy and all-in-one variants.
- */
+    /** Returns the Kubernetes guestbook example, without its legacy and all-in-one variants. */
     List<Document> guestbook() {
         return read("k8s-examples/guestbook");
     }
 
-    /**
- * Returns the Cassandra example, with its storage class {@code fast}.
- */
+    /** Returns the Cassandra example, with its storage class {@code fast}. */
     List<Document> cassandra() {
         return read("k8s-examples/cassandra");
     }
 
-    /**
- * Parses the files in a directory, ignoring subdirectories.
- */
+    /** Parses the files in a directory, ignoring subdirectories. */
     private List<Document> read(String directory) {
         List<Document> objects = new ArrayList<>();
         try (Stream<Path> files = Files.list(root.resolve(directory))) {

@@ -15,8 +15,8 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,7 +35,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Deploys Online Boutique, guestbook and Cassandra unmodified to a federation of five members. The test adds the placement policies and ServiceExports.
+ * Deploys Online Boutique, guestbook and Cassandra unmodified to a federation of five members. The
+ * test adds the placement policies and ServiceExports.
  */
 @Timeout(300)
 class RealManifestsIT {
@@ -86,7 +87,8 @@ class RealManifestsIT {
         Optional<RealManifests> found = RealManifests.find();
         assumeTrue(
                 found.isPresent(),
-                "shared/data/manifests not found above the working directory; set -Dportolan.data to the directory that contains manifests/");
+                "shared/data/manifests not found above the working directory; set -Dportolan.data"
+                        + " to the directory that contains manifests/");
         RealManifests manifests = found.orElseThrow();
         APPLIED.put(BOUTIQUE, manifests.onlineBoutique());
         APPLIED.put(GUESTBOOK, manifests.guestbook());
@@ -201,7 +203,8 @@ class RealManifestsIT {
                 services(objects)
                         .forEach(service -> {
                             boolean headless = service.text("spec", "clusterIP").equals("None");
-                            boolean loadBalancer = service.text("spec", "type").equals("LoadBalancer");
+                            boolean loadBalancer =
+                                    service.text("spec", "type").equals("LoadBalancer");
                             String addressPattern =
                                     headless
                                             ? "10\\.14[1-5]\\.\\d+\\.\\d+"
@@ -214,8 +217,9 @@ class RealManifestsIT {
                                             assertThat(addresses(name))
                                                     .as(name)
                                                     .hasSizeBetween(1, maxAnswers)
-                                                    .allSatisfy(
-                                                            actual -> assertThat(actual).matches(addressPattern)));
+                                                    .allSatisfy(actual ->
+                                                            assertThat(actual)
+                                                                    .matches(addressPattern)));
                         }));
     }
 

@@ -8,12 +8,12 @@ import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
-import dev.portolan.daemon.node.AccessTokens;
-import dev.portolan.daemon.node.ComponentLifecycle;
-import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.daemon.node.AccessTokens;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.resolver.RemoteCatalogSource;
 import dev.portolan.dns.catalog.CatalogCacheFile;
 import dev.portolan.model.resource.Revision;
@@ -43,9 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/**
- * Tests that a control node that restarts without a quorum serves its local state.
- */
+/** Tests that a control node that restarts without a quorum serves its local state. */
 @Timeout(120)
 class RestartWithoutQuorumIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
@@ -64,7 +62,9 @@ class RestartWithoutQuorumIT {
 
     @Test
     void servesReadsAndDnsWithoutLeaderAndAcceptsWritesOnceQuorumReturns() throws Exception {
-        var _ = CertificateAuthority.loadOrCreate(directory.resolve("pki"), "portolan", InstantSource.system());
+        var _ =
+                CertificateAuthority.loadOrCreate(
+                        directory.resolve("pki"), "portolan", InstantSource.system());
         List<PortolanNode> nodes = start(0, 1, 2);
         try (ControlClient client = client(nodes.getFirst())) {
             assertThat(createConfigMap(client, "before").isSuccess()).isTrue();
@@ -74,7 +74,8 @@ class RestartWithoutQuorumIT {
         PortolanNode restarted = start(0).getFirst();
 
         try (ControlClient client = client(restarted)) {
-            ControlClient.Answer response = client.send("GET", CONFIG_MAPS_PATH + "/before", "", "");
+            ControlClient.Answer response =
+                    client.send("GET", CONFIG_MAPS_PATH + "/before", "", "");
             assertThat(response.isSuccess()).as(response.message()).isTrue();
             assertThat(response.warnings()).singleElement().asString().contains("no quorum");
             assertThat(createConfigMap(client, "refused").status()).isEqualTo(503);
@@ -100,16 +101,16 @@ class RestartWithoutQuorumIT {
         }
     }
 
-    /**
- * Starts replicating the service catalog from a node, as a standalone resolver does.
- */
+    /** Starts replicating the service catalog from a node, as a standalone resolver does. */
     private RemoteCatalogSource startFollower(PortolanNode node) throws Exception {
         var caller =
-                CompletableFuture.completedFuture(new GrpcCaller(kubeconfig(node), node.grpc().port()));
+                CompletableFuture.completedFuture(
+                        new GrpcCaller(kubeconfig(node), node.grpc().port()));
         RemoteCatalogSource follower =
                 lifecycle.add(
                         "follower",
-                        new RemoteCatalogSource(caller, CatalogCacheFile.open(directory.resolve("kept"))));
+                        new RemoteCatalogSource(
+                                caller, CatalogCacheFile.open(directory.resolve("kept"))));
         assertThat(follower.list().revision()).isNotEqualTo(Revision.ZERO);
         assertThat(follower.isConfirmed()).isTrue();
         lifecycle.add(
@@ -137,8 +138,8 @@ class RestartWithoutQuorumIT {
     }
 
     /**
- * Starts nodes concurrently, because each node of a new cluster blocks until there is a leader.
- */
+     * Starts nodes concurrently, because each node of a new cluster blocks until there is a leader.
+     */
     private List<PortolanNode> start(int... indices) throws Exception {
         List<CompletableFuture<PortolanNode>> starting = new ArrayList<>();
         for (int index : indices) {
@@ -196,9 +197,7 @@ class RestartWithoutQuorumIT {
                         random));
     }
 
-    /**
- * Returns a client that uses the first node's administrator token.
- */
+    /** Returns a client that uses the first node's administrator token. */
     private ControlClient client(PortolanNode node) throws IOException {
         return new ControlClient(kubeconfig(node));
     }
@@ -211,7 +210,8 @@ class RestartWithoutQuorumIT {
                                 node.api().url(),
                                 node.authority().certificatePem(),
                                 new Kubeconfig.Token(
-                                        Files.readString(directory.resolve("n0/admin.token")).strip()))
+                                        Files.readString(directory.resolve("n0/admin.token"))
+                                                .strip()))
                         .toYaml());
     }
 

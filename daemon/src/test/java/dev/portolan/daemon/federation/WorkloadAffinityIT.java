@@ -10,9 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-/**
- * Tests workload affinity and anti-affinity in a running federation, through the real kubectl.
- */
+/** Tests workload affinity and anti-affinity in a running federation, through the real kubectl. */
 @Timeout(200)
 class WorkloadAffinityIT {
     private static final int NETWORK_OCTET = 47;

@@ -20,7 +20,8 @@ class MemberDoctorTest {
         "97, FAILED, 3 s behind",
         "164, FAILED, 60 s ahead"
     })
-    void doesNotMistakeSlowRoundTripForClockSkew(long memberSecond, DoctorFinding.Result result, String message) {
+    void doesNotMistakeSlowRoundTripForClockSkew(
+            long memberSecond, DoctorFinding.Result result, String message) {
         DoctorFinding finding =
                 MemberDoctor.checkClock(
                         Instant.ofEpochSecond(100),

@@ -1,14 +1,14 @@
 package dev.portolan.daemon.members;
 
-import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.ApiServer;
+import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.api.security.UserIdentity;
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.api.security.UserIdentity;
 import dev.portolan.control.InMemoryStore;
 import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.resource.Document;
@@ -31,7 +31,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A test member cluster that consists of Portolan's API server on an in-memory store. It has no controllers; tests simulate them by writing to the store.
+ * A test member cluster that consists of Portolan's API server on an in-memory store. It has no
+ * controllers; tests simulate them by writing to the store.
  */
 final class ApiOnlyMember implements AutoCloseable {
     private static final String TOKEN = "portolans-token";
@@ -54,7 +55,9 @@ final class ApiOnlyMember implements AutoCloseable {
         options =
                 options.withRoute(
                         "/api/v1/namespaces/portolan-system/serviceaccounts/portolan/token",
-                        _ -> ApiResponse.json(201, Json.tree(Map.of("status", Map.of("token", TOKEN)))));
+                        _ ->
+                                ApiResponse.json(
+                                        201, Json.tree(Map.of("status", Map.of("token", TOKEN)))));
         RandomGenerator random = RandomGenerator.getDefault();
         new SystemObjectInitializer(store, clock, random).ensureNamespaces(List.of("default"));
         server = ApiServer.start(vertx, options, store, KindRegistry.member(), clock, random);
@@ -74,13 +77,13 @@ final class ApiOnlyMember implements AutoCloseable {
     }
 
     Optional<Document> find(ResourceType type, String namespace, String objectName) {
-        return store.get(new ResourceKey(type, Namespace.of(namespace), objectName), ReadConsistency.LOCAL)
+        return store.get(
+                        new ResourceKey(type, Namespace.of(namespace), objectName),
+                        ReadConsistency.LOCAL)
                 .map(StoredObject::content);
     }
 
-    /**
- * Creates or updates an object directly in the store, as a controller of the member would.
- */
+    /** Creates or updates an object directly in the store, as a controller of the member would. */
     void put(ResourceType type, Document object) {
         put(store, type, object);
     }
@@ -95,8 +98,9 @@ final class ApiOnlyMember implements AutoCloseable {
     }
 
     /**
- * Registers this member by writing its MemberCluster and credentials Secret to the federation's store.
- */
+     * Registers this member by writing its MemberCluster and credentials Secret to the federation's
+     * store.
+     */
     void join(InMemoryStore federation) {
         put(federation, ResourceType.SECRETS, secret(TOKEN));
         put(
@@ -127,8 +131,8 @@ final class ApiOnlyMember implements AutoCloseable {
     }
 
     /**
- * Returns a credentials Secret that holds a kubeconfig instead of a token and a CA certificate.
- */
+     * Returns a credentials Secret that holds a kubeconfig instead of a token and a CA certificate.
+     */
     Document kubeconfigSecret() {
         return kubeconfigSecret(
                 new Kubeconfig(name, url(), authority.certificatePem(), new Kubeconfig.Token(TOKEN))

@@ -35,7 +35,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Tests the loops that connect to a member cluster, propagate objects and collect status, against an {@link ApiOnlyMember}.
+ * Tests the loops that connect to a member cluster, propagate objects and collect status, against
+ * an {@link ApiOnlyMember}.
  */
 @Timeout(90)
 class MemberLoopsIT {
@@ -78,7 +79,8 @@ class MemberLoopsIT {
     @Test
     void connectsToMemberAndCollectsInventory() {
         fra.join(federation);
-        await().atMost(AWAIT_TIMEOUT).until(() -> member().isReady() && !member().status().apis().isEmpty());
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> member().isReady() && !member().status().apis().isEmpty());
         MemberCluster.Status status = member().status();
         assertThat(status.kubernetesVersion()).startsWith("v1.");
         assertThat(status.apis()).contains("apps/v1/Deployment", "v1/Service");
@@ -168,7 +170,8 @@ class MemberLoopsIT {
                                 .put("readyReplicas", 2)
                                 .put("updatedReplicas", 2)
                                 .put("availableReplicas", 2)));
-        await().atMost(AWAIT_TIMEOUT).until(() -> template().at("status", "readyReplicas").asInt() == 2);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> template().at("status", "readyReplicas").asInt() == 2);
         assertThat(template().at("status", "observedGeneration").asInt()).isEqualTo(1);
         await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
@@ -181,7 +184,9 @@ class MemberLoopsIT {
 
         long generationBefore = deploymentGeneration();
         await().pollDelay(Duration.ofSeconds(1)).atMost(AWAIT_TIMEOUT).until(() -> true);
-        assertThat(deploymentGeneration()).as("a status change does not trigger another apply").isEqualTo(generationBefore);
+        assertThat(deploymentGeneration())
+                .as("a status change does not trigger another apply")
+                .isEqualTo(generationBefore);
     }
 
     @Test
@@ -209,7 +214,9 @@ class MemberLoopsIT {
         fra.put(ResourceType.ENDPOINT_SLICES, slice("10.141.0.1"));
         await().atMost(AWAIT_TIMEOUT)
                 .until(() ->
-                        memberService().filter(service -> service.spec().readyEndpoints() == 1).isPresent());
+                        memberService()
+                                .filter(service -> service.spec().readyEndpoints() == 1)
+                                .isPresent());
         fra.put(ResourceType.ENDPOINT_SLICES, slice("10.141.0.2"));
         await().pollInterval(Duration.ofMillis(5))
                 .atMost(AWAIT_TIMEOUT)
@@ -235,7 +242,9 @@ class MemberLoopsIT {
                                                 "web"),
                                         ReadConsistency.LOCAL)
                                 .filter(stored ->
-                                        stored.content().text("spec", "type").equals("ClusterSetIP"))
+                                        stored.content()
+                                                .text("spec", "type")
+                                                .equals("ClusterSetIP"))
                                 .isPresent());
     }
 
@@ -255,7 +264,8 @@ class MemberLoopsIT {
         assertThat(events).anyMatch(event -> event.startsWith("NotApplied"));
         assertThat(fra.find(ResourceType.DEPLOYMENTS, "shop", "web")).isPresent();
 
-        StoredObject placement = federation.get(placementKey(), ReadConsistency.LOCAL).orElseThrow();
+        StoredObject placement =
+                federation.get(placementKey(), ReadConsistency.LOCAL).orElseThrow();
         federation.write(
                 dev.portolan.model.resource.Write.delete(placement.key(), placement.revision()));
         await().atMost(AWAIT_TIMEOUT)
@@ -284,7 +294,9 @@ class MemberLoopsIT {
         await().atMost(AWAIT_TIMEOUT).until(() -> member().isReady());
         fra.close();
         await().atMost(AWAIT_TIMEOUT)
-                .until(() -> readyCondition().map(Condition::reason), Optional.of("Unreachable")::equals);
+                .until(
+                        () -> readyCondition().map(Condition::reason),
+                        Optional.of("Unreachable")::equals);
         assertThat(events).anyMatch(event -> event.startsWith("Unreachable"));
         fra = new ApiOnlyMember("fra");
         fra.join(federation);
@@ -300,7 +312,10 @@ class MemberLoopsIT {
 
     private MemberCluster member() {
         return MemberCluster.read(
-                federation.get(MemberCluster.key(FRA), ReadConsistency.LOCAL).orElseThrow().content());
+                federation
+                        .get(MemberCluster.key(FRA), ReadConsistency.LOCAL)
+                        .orElseThrow()
+                        .content());
     }
 
     private Optional<Condition> readyCondition() {

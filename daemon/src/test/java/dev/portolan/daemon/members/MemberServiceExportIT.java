@@ -28,7 +28,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * Tests that a Service exported directly in the member {@code fra} is imported into the member {@code lon}.
+ * Tests that a Service exported directly in the member {@code fra} is imported into the member
+ * {@code lon}.
  */
 @Timeout(90)
 class MemberServiceExportIT {
@@ -70,13 +71,15 @@ class MemberServiceExportIT {
                 """);
         fra.join(federation);
         lon.join(federation);
-        await().atMost(AWAIT_TIMEOUT).until(() -> existsInImporter(ResourceType.SERVICES, "portolan-import-web"));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> existsInImporter(ResourceType.SERVICES, "portolan-import-web"));
         // Allocate a cluster IP, as a real API server would.
         lon.put(
                 ResourceType.SERVICES,
                 getFromImporter(ResourceType.SERVICES, "portolan-import-web")
                         .edit(root -> root.withObject("/spec").put("clusterIP", "10.42.0.9")));
-        await().atMost(AWAIT_TIMEOUT).until(() -> existsInImporter(ResourceType.SERVICE_IMPORTS, "web"));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> existsInImporter(ResourceType.SERVICE_IMPORTS, "web"));
     }
 
     @AfterEach
@@ -96,7 +99,10 @@ class MemberServiceExportIT {
                                                 .at("status")
                                                 .toString())
                                 .contains("\"cluster\":\"fra\""));
-        assertThat(getFromImporter(ResourceType.SERVICE_IMPORTS, "web").at("spec", "ips").toString())
+        assertThat(
+                        getFromImporter(ResourceType.SERVICE_IMPORTS, "web")
+                                .at("spec", "ips")
+                                .toString())
                 .isEqualTo("[\"10.42.0.9\"]");
         assertThat(getFromImporter(ResourceType.SERVICE_IMPORTS, "web").labels())
                 .containsEntry("tier", "gold");
@@ -117,8 +123,11 @@ class MemberServiceExportIT {
         patchMember("lon", "podNetwork", "emea");
         await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(importedSlice().at("endpoints").toString()).contains("10.141.0.2"));
-        assertThat(importRevision()).as("an unchanged ServiceImport is not rewritten").isEqualTo(revisionBefore);
+                        assertThat(importedSlice().at("endpoints").toString())
+                                .contains("10.141.0.2"));
+        assertThat(importRevision())
+                .as("an unchanged ServiceImport is not rewritten")
+                .isEqualTo(revisionBefore);
     }
 
     @Test
@@ -134,14 +143,19 @@ class MemberServiceExportIT {
         await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(importedSlice().at("endpoints").toString())
-                                .as("the last known endpoints are kept, because no other member exports the service")
+                                .as(
+                                        "the last known endpoints are kept, because no other member"
+                                                + " exports the service")
                                 .contains("10.141.0.1", "\"ready\":true"));
 
         federation.write(Write.delete(member("fra").key(), member("fra").revision()));
-        await().atMost(AWAIT_TIMEOUT).until(() -> !existsInImporter(ResourceType.SERVICES, "portolan-import-web"));
-        await().atMost(AWAIT_TIMEOUT).until(() -> !existsInImporter(ResourceType.SERVICE_IMPORTS, "web"));
         await().atMost(AWAIT_TIMEOUT)
-                .until(() -> !existsInImporter(ResourceType.ENDPOINT_SLICES, "portolan-import-web.fra"));
+                .until(() -> !existsInImporter(ResourceType.SERVICES, "portolan-import-web"));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> !existsInImporter(ResourceType.SERVICE_IMPORTS, "web"));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        !existsInImporter(ResourceType.ENDPOINT_SLICES, "portolan-import-web.fra"));
     }
 
     private long importRevision() {

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.control.InMemoryStore;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.members.report.AppliedTypes;
+import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Leadership;
@@ -98,7 +98,8 @@ class OwnershipIT {
         fra.put(ResourceType.NAMESPACES, namespace("'enforce': 'restricted'"));
         ApiOnlyMember.put(federation, ResourceType.NAMESPACES, namespace("'team': 'a'"));
         place(ResourceType.CONFIG_MAPS, "v1", "ConfigMap", "'data': {'a': 'b'}");
-        ApiOnlyMember.put(federation, ResourceType.NAMESPACES, namespace("'enforce': 'privileged'"));
+        ApiOnlyMember.put(
+                federation, ResourceType.NAMESPACES, namespace("'enforce': 'privileged'"));
         await().atMost(AWAIT_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(events)
@@ -122,7 +123,8 @@ class OwnershipIT {
     private void place(ResourceType type, String apiVersion, String kind, String fields) {
         String typeMeta = "'apiVersion': '%s', 'kind': '%s'".formatted(apiVersion, kind);
         String metadata = "'metadata': {'namespace': 'shop', 'name': 'web'}";
-        ApiOnlyMember.put(federation, type, json("{%s, %s, %s}".formatted(typeMeta, metadata, fields)));
+        ApiOnlyMember.put(
+                federation, type, json("{%s, %s, %s}".formatted(typeMeta, metadata, fields)));
         ApiOnlyMember.put(
                 federation,
                 ResourceType.PLACEMENTS,

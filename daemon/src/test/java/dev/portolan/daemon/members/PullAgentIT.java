@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.portolan.daemon.node.ComponentLifecycle;
-import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.join.MemberRegistry;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
@@ -45,7 +45,8 @@ import java.util.Random;
 import java.util.concurrent.FutureTask;
 
 /**
- * Tests pull mode with a real control node and agent. The member's endpoint is unreachable except through the agent's tunnel.
+ * Tests pull mode with a real control node and agent. The member's endpoint is unreachable except
+ * through the agent's tunnel.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PullAgentIT {
@@ -54,7 +55,8 @@ class PullAgentIT {
     private static final Namespace DEFAULT = Namespace.of("default");
 
     private final ComponentLifecycle lifecycle = new ComponentLifecycle();
-    private final MemberClientFactory clients = lifecycle.add("clients", new MemberClientFactory(AWAIT_TIMEOUT));
+    private final MemberClientFactory clients =
+            lifecycle.add("clients", new MemberClientFactory(AWAIT_TIMEOUT));
     private final ApiOnlyMember member = lifecycle.add("member", new ApiOnlyMember("edge"));
     private volatile Duration agentClockOffset = Duration.ZERO;
     private TestFederation federation;
@@ -65,7 +67,8 @@ class PullAgentIT {
         federation =
                 lifecycle.add(
                         "federation",
-                        TestFederation.start(SimulatedFleetSpec.demo().first(1).onFreePorts(97), 1));
+                        TestFederation.start(
+                                SimulatedFleetSpec.demo().first(1).onFreePorts(97), 1));
         node = federation.nodes().getFirst();
         member.put(
                 ResourceType.NAMESPACES,
@@ -79,10 +82,12 @@ class PullAgentIT {
                 List.of(
                         register("edge").memberSecret(),
                         SecretData.create(systemSecret("portolan-agent"), Map.of()))) {
-            memberConnection.api()
+            memberConnection
+                    .api()
                     .requireSuccess(
                             "create",
-                            memberConnection.api()
+                            memberConnection
+                                    .api()
                                     .send(
                                             "POST",
                                             "api/v1/namespaces/portolan-system/secrets",
@@ -250,7 +255,8 @@ class PullAgentIT {
     }
 
     private MemberConnection connect(String url, MemberCredentials credentials) {
-        return lifecycle.add(url, new MemberConnection(NAME, clients.open(url, credentials), AWAIT_TIMEOUT));
+        return lifecycle.add(
+                url, new MemberConnection(NAME, clients.open(url, credentials), AWAIT_TIMEOUT));
     }
 
     private static ResourceKey systemSecret(String name) {

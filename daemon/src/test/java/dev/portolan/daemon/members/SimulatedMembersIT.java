@@ -22,9 +22,9 @@ import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
-import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
+import dev.portolan.simulator.SimulatedFleetSpec;
 
 import io.vertx.core.Vertx;
 
@@ -47,7 +47,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Tests the member loops against three simulated clusters with working controllers and cross-region latency.
+ * Tests the member loops against three simulated clusters with working controllers and cross-region
+ * latency.
  */
 @Timeout(120)
 class SimulatedMembersIT {
@@ -69,7 +70,9 @@ class SimulatedMembersIT {
     void start() throws InterruptedException {
         fleet =
                 SimulatedFleet.start(
-                        SimulatedFleetSpec.demo().first(3).onFreePorts(NEXT_NETWORK_OCTET.getAndIncrement()),
+                        SimulatedFleetSpec.demo()
+                                .first(3)
+                                .onFreePorts(NEXT_NETWORK_OCTET.getAndIncrement()),
                         directory,
                         vertx,
                         InstantSource.system(),
@@ -88,7 +91,9 @@ class SimulatedMembersIT {
                         new FederationUid("the-federation"),
                         InstantSource.system());
         await().atMost(AWAIT_TIMEOUT)
-                .until(() -> fleet.members().stream().allMatch(joined -> cluster(joined.name()).isReady()));
+                .until(() ->
+                        fleet.members().stream()
+                                .allMatch(joined -> cluster(joined.name()).isReady()));
     }
 
     @AfterEach
@@ -106,7 +111,8 @@ class SimulatedMembersIT {
                         measuredRoundTrip(FRANKFURT, VIRGINIA).isPresent()
                                 && measuredRoundTrip(VIRGINIA, LONDON).isPresent());
         double simulatedMillis = fleet.network().roundTripMillis(FRANKFURT, VIRGINIA);
-        assertThat(measuredRoundTrip(FRANKFURT, VIRGINIA).orElseThrow()).isBetween(simulatedMillis - 1, simulatedMillis + 60);
+        assertThat(measuredRoundTrip(FRANKFURT, VIRGINIA).orElseThrow())
+                .isBetween(simulatedMillis - 1, simulatedMillis + 60);
         MemberCluster.Status status = cluster(FRANKFURT).status();
         assertThat(status.nodeShapes()).isNotEmpty();
         assertThat(status.storage()).isNotEmpty();
@@ -114,7 +120,9 @@ class SimulatedMembersIT {
         assertThat(status.apis()).contains("apps/v1/StatefulSet", "storage.k8s.io/v1/StorageClass");
 
         fleet.network().setRoundTrip(FRANKFURT, VIRGINIA, simulatedMillis + 150);
-        await().atMost(AWAIT_TIMEOUT).until(() -> measuredRoundTrip(FRANKFURT, VIRGINIA).orElse(0) > simulatedMillis + 140);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() ->
+                        measuredRoundTrip(FRANKFURT, VIRGINIA).orElse(0) > simulatedMillis + 140);
     }
 
     @Test
@@ -122,7 +130,8 @@ class SimulatedMembersIT {
         put(ResourceType.DEPLOYMENTS, deployment());
         put(ResourceType.SERVICES, service());
         place("{\"cluster\": \"aws-frankfurt\", \"replicas\": 3}");
-        await().atMost(AWAIT_TIMEOUT).until(() -> template().at("status", "readyReplicas").asInt() == 3);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> template().at("status", "readyReplicas").asInt() == 3);
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> template().at("status", "observedGeneration").asInt() == 1);
         await().atMost(AWAIT_TIMEOUT).until(() -> readyEndpoints(FRANKFURT) == 3);
@@ -133,28 +142,33 @@ class SimulatedMembersIT {
         place("{\"cluster\": \"gcp-london\", \"replicas\": 3}");
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> {
-                    assertThat(readyReplicas(FRANKFURT) + readyReplicas(LONDON)).isGreaterThanOrEqualTo(3);
+                    assertThat(readyReplicas(FRANKFURT) + readyReplicas(LONDON))
+                            .isGreaterThanOrEqualTo(3);
                     return deploymentIn(FRANKFURT).isEmpty();
                 });
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> readyEndpoints(LONDON) == 3 && readyEndpoints(FRANKFURT) == 0);
-        await().atMost(AWAIT_TIMEOUT).until(() -> healthyCondition().map(Condition::isTrue).orElse(false));
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> healthyCondition().map(Condition::isTrue).orElse(false));
     }
 
     @Test
     void detectsPausedMemberAndItsRecovery() throws InterruptedException {
         put(ResourceType.DEPLOYMENTS, deployment());
         place("{\"cluster\": \"aws-frankfurt\", \"replicas\": 3}");
-        await().atMost(AWAIT_TIMEOUT).until(() -> template().at("status", "readyReplicas").asInt() == 3);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> template().at("status", "readyReplicas").asInt() == 3);
         long pausedAtNanos = System.nanoTime();
         fleet.member(FRANKFURT).pause();
         await().atMost(AWAIT_TIMEOUT).until(() -> !cluster(FRANKFURT).isReady());
-        assertThat(Duration.ofNanos(System.nanoTime() - pausedAtNanos)).isLessThan(Duration.ofSeconds(10));
+        assertThat(Duration.ofNanos(System.nanoTime() - pausedAtNanos))
+                .isLessThan(Duration.ofSeconds(10));
         await().atMost(AWAIT_TIMEOUT).until(() -> !template().has("status", "readyReplicas"));
         assertThat(events).anyMatch(event -> event.startsWith("aws-frankfurt Unreachable"));
         fleet.member(FRANKFURT).resume();
         await().atMost(AWAIT_TIMEOUT).until(() -> cluster(FRANKFURT).isReady());
-        await().atMost(AWAIT_TIMEOUT).until(() -> template().at("status", "readyReplicas").asInt() == 3);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> template().at("status", "readyReplicas").asInt() == 3);
     }
 
     @Test
@@ -164,7 +178,8 @@ class SimulatedMembersIT {
         put(ResourceType.DEPLOYMENTS, deployment());
         place("{\"cluster\": \"gcp-london\", \"replicas\": 3}");
         fleet.member(LONDON).restart();
-        await().atMost(AWAIT_TIMEOUT).until(() -> template().at("status", "readyReplicas").asInt() == 3);
+        await().atMost(AWAIT_TIMEOUT)
+                .until(() -> template().at("status", "readyReplicas").asInt() == 3);
         assertThat(cluster(LONDON).isReady()).isTrue();
     }
 
@@ -174,7 +189,9 @@ class SimulatedMembersIT {
     }
 
     private int readyReplicas(ClusterName member) {
-        return deploymentIn(member).map(stored -> stored.at("status", "readyReplicas").asInt()).orElse(0);
+        return deploymentIn(member)
+                .map(stored -> stored.at("status", "readyReplicas").asInt())
+                .orElse(0);
     }
 
     private Optional<Document> deploymentIn(ClusterName member) {
@@ -199,7 +216,10 @@ class SimulatedMembersIT {
 
     private MemberCluster cluster(ClusterName name) {
         return MemberCluster.read(
-                federation.get(MemberCluster.key(name), ReadConsistency.LOCAL).orElseThrow().content());
+                federation
+                        .get(MemberCluster.key(name), ReadConsistency.LOCAL)
+                        .orElseThrow()
+                        .content());
     }
 
     private Placement placement() {

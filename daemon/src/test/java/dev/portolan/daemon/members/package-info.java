@@ -1,5 +1,6 @@
 /**
- * Integration tests of the member loops over the Kubernetes API: connecting, propagating objects and collecting status.
+ * Integration tests of the member loops over the Kubernetes API: connecting, propagating objects
+ * and collecting status.
  */
 @NullMarked
 package dev.portolan.daemon.members;

@@ -49,10 +49,13 @@ class CredentialRenewalTest {
         AccessTokens serving = AccessTokens.read(settings.config(), new SecureRandom());
         Files.delete(directory.resolve("admin.token"));
 
-        serving.tokens().replaceWith(AccessTokens.read(settings.config(), new SecureRandom()).tokens());
+        serving.tokens()
+                .replaceWith(AccessTokens.read(settings.config(), new SecureRandom()).tokens());
 
         assertThat(serving.tokens().find(serving.adminToken().orElseThrow())).isEmpty();
-        assertThat(serving.tokens().find(Files.readString(directory.resolve("admin.token")).strip()))
+        assertThat(
+                        serving.tokens()
+                                .find(Files.readString(directory.resolve("admin.token")).strip()))
                 .isPresent();
     }
 }

@@ -9,8 +9,8 @@ import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.control.InMemoryStore;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
-import dev.portolan.dns.names.GlobalNameValidator;
 import dev.portolan.dns.names.GlobalNameStatusController;
+import dev.portolan.dns.names.GlobalNameValidator;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -40,7 +40,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Tests which namespace may publish which DNS name, through the admission and status of GlobalNames and DNSEndpoints.
+ * Tests which namespace may publish which DNS name, through the admission and status of GlobalNames
+ * and DNSEndpoints.
  */
 final class DnsNameOwnershipIT {
     private static final KindRegistry KINDS = KindRegistry.federation();
@@ -132,17 +133,27 @@ final class DnsNameOwnershipIT {
     @Test
     void olderObjectCanChangeItsRecordsButCannotTakeOverOtherNames() {
         create(dnsEndpoint("b", "later", "b.shared.org TXT x", "www.shared.org TXT x"));
-        assertThat(admissionErrors(dnsEndpoint("a", "first", "www.shared.org CNAME x.org"))).isEmpty();
+        assertThat(admissionErrors(dnsEndpoint("a", "first", "www.shared.org CNAME x.org")))
+                .isEmpty();
         assertThat(admissionErrors(dnsEndpoint("a", "first", "b.shared.org TXT x"))).hasSize(1);
     }
 
     @Test
     void enforcesLimitsPerNameAndPerNamespace() {
-        assertThat(admissionErrors(dnsEndpoint("b", "x", "x.".repeat(40) + "shared.org TXT x")).toString())
+        assertThat(
+                        admissionErrors(dnsEndpoint("b", "x", "x.".repeat(40) + "shared.org TXT x"))
+                                .toString())
                 .contains("34 labels");
-        assertThat(admissionErrors(dnsEndpoint("b", "x", "b.shared.org TXT " + "x".repeat(40_000))).toString())
+        assertThat(
+                        admissionErrors(
+                                        dnsEndpoint(
+                                                "b", "x", "b.shared.org TXT " + "x".repeat(40_000)))
+                                .toString())
                 .contains("32768 characters");
-        assertThat(admissionErrors(dnsEndpoint("b", "x", numberedRecords(1000, "b.shared.org TXT %d"))))
+        assertThat(
+                        admissionErrors(
+                                dnsEndpoint(
+                                        "b", "x", numberedRecords(1000, "b.shared.org TXT %d"))))
                 .hasSize(10)
                 .allMatch(message -> message.contains("256 records"));
         create(dnsEndpoint("b", "full", numberedRecords(5000, "n%d.shared.org TXT x")));
@@ -188,7 +199,8 @@ final class DnsNameOwnershipIT {
                                                                                 "cluster",
                                                                                 "fra"))))));
         try (var _ =
-                GlobalNameStatusController.start(store, Leadership.always(new Term(1)), () -> Instant.EPOCH)) {
+                GlobalNameStatusController.start(
+                        store, Leadership.always(new Term(1)), () -> Instant.EPOCH)) {
             awaitStatus(loser, "False", "Conflict", "belongs to namespace z");
             awaitStatus(unreadable, "False", "Invalid");
             awaitStatus(tooManyMembers, "False", "at most 256");

@@ -29,11 +29,14 @@ class ExplainReportTest {
                         2,
                         40,
                         87.25,
-                        List.of(new PlacementVerdict.Score("latency", 91, 2, "11.3 ms to the clients")),
+                        List.of(
+                                new PlacementVerdict.Score(
+                                        "latency", 91, 2, "11.3 ms to the clients")),
                         "",
                         "");
         PlacementVerdict refused =
-                new PlacementVerdict(TYO, 0, -1, 0, List.of(), "affinity", "label area is apac, not emea");
+                new PlacementVerdict(
+                        TYO, 0, -1, 0, List.of(), "affinity", "label area is apac, not emea");
 
         assertThat(
                         ExplainReport.of(
@@ -86,7 +89,8 @@ class ExplainReportTest {
         assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current)))
                 .startsWith("deployment/cart in boutique: aws-frankfurt=2\n")
                 .contains(
-                        "now      gcp-tokyo=2 would be chosen at revision 40; the workload is rescheduled")
+                        "now      gcp-tokyo=2 would be chosen at revision 40; the workload is"
+                                + " rescheduled")
                 .containsSubsequence(
                         "scores at revision 17\n",
                         "aws-frankfurt  2 ",
@@ -128,7 +132,8 @@ class ExplainReportTest {
                 "");
     }
 
-    private static Placement placement(List<PlacementVerdict> verdicts, List<Placement.Decision> history) {
+    private static Placement placement(
+            List<PlacementVerdict> verdicts, List<Placement.Decision> history) {
         return new Placement(
                 Namespace.of("boutique"),
                 "cart-deployment",

@@ -2,9 +2,9 @@ package dev.portolan.daemon.resolver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.service.ServiceAnswer;
-import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.catalog.CatalogCacheFile;
 
@@ -15,7 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Tests that the training catalog resolves its service; otherwise the AOT cache would lack the classes that answer real queries.
+ * Tests that the training catalog resolves its service; otherwise the AOT cache would lack the
+ * classes that answer real queries.
  */
 class TrainingCatalogTest {
     @Test

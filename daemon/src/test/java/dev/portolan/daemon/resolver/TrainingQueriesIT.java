@@ -24,7 +24,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tests that the AOT training queries are valid and get answers; otherwise the JVM would profile the wrong code.
+ * Tests that the AOT training queries are valid and get answers; otherwise the JVM would profile
+ * the wrong code.
  */
 @Timeout(60)
 class TrainingQueriesIT {
@@ -51,7 +52,8 @@ class TrainingQueriesIT {
     void failsIfResolverDoesNotServeTrainingCatalog() throws Exception {
         try (RemoteCatalogSource objects = offlineSource();
                 DnsServer resolver =
-                        startResolver(objects, "clusterset.local:0 {\n bind 127.0.0.1\n whoami\n}\n")) {
+                        startResolver(
+                                objects, "clusterset.local:0 {\n bind 127.0.0.1\n whoami\n}\n")) {
             assertThatThrownBy(() -> TrainingQueries.send(port(resolver), 1, 1))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("does not serve");
@@ -59,8 +61,9 @@ class TrainingQueriesIT {
     }
 
     /**
- * The JVM ignores a {@code dontinline} directive for a renamed method, and would inline it again.
- */
+     * The JVM ignores a {@code dontinline} directive for a renamed method, and would inline it
+     * again.
+     */
     @Test
     void methodsInCompilerDirectivesExist() throws Exception {
         List<String> methods =
@@ -86,7 +89,8 @@ class TrainingQueriesIT {
         return resolver.addresses().values().iterator().next().getPort();
     }
 
-    private static DnsServer startResolver(RemoteCatalogSource objects, String corefile) throws IOException {
+    private static DnsServer startResolver(RemoteCatalogSource objects, String corefile)
+            throws IOException {
         return DnsServer.start(
                 DnsOptions.DEFAULT,
                 Corefile.parse(corefile),

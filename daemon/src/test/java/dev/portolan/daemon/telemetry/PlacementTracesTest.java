@@ -24,9 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * Tests the span that an OTLP collector receives over HTTP for a scheduling decision.
- */
+/** Tests the span that an OTLP collector receives over HTTP for a scheduling decision. */
 final class PlacementTracesTest {
     private static final Document PLACEMENT =
             Document.parse(

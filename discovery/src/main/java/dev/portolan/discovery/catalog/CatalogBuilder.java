@@ -1,12 +1,11 @@
 package dev.portolan.discovery.catalog;
 
 import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.member.NetworkPaths;
 import dev.portolan.discovery.member.MemberAvailability;
-import dev.portolan.discovery.service.ServiceName;
+import dev.portolan.discovery.member.NetworkPaths;
 import dev.portolan.discovery.member.SlowStart;
-
 import dev.portolan.discovery.names.GlobalNamesBuilder;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.DocumentException;
@@ -24,14 +23,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * An incremental builder of {@link ServiceCatalog}s from stored objects. A ServiceExport exports a service from all members. A MemberService reports one member's instance of a service, including a local export. MemberClusters provide readiness, client networks and latencies.
- * 
- * <p>The cost of a service change does not grow with the size of the catalog. Not thread-safe; the catalogs are immutable.
+ * An incremental builder of {@link ServiceCatalog}s from stored objects. A ServiceExport exports a
+ * service from all members. A MemberService reports one member's instance of a service, including a
+ * local export. MemberClusters provide readiness, client networks and latencies.
+ *
+ * <p>The cost of a service change does not grow with the size of the catalog. Not thread-safe; the
+ * catalogs are immutable.
  */
 public final class CatalogBuilder {
-    /**
- * The resource types that the builder reads. It ignores all others.
- */
+    /** The resource types that the builder reads. It ignores all others. */
     public static final List<ResourceType> TYPES =
             List.of(
                     ResourceType.SERVICE_EXPORTS,
@@ -42,8 +42,9 @@ public final class CatalogBuilder {
                     ResourceType.ZONE_DELEGATIONS);
 
     /**
- * The latest time that RFC 3339 can express. Later times can overflow the slow-start arithmetic.
- */
+     * The latest time that RFC 3339 can express. Later times can overflow the slow-start
+     * arithmetic.
+     */
     private static final Instant MAX_TIME = Instant.parse("9999-12-31T23:59:59Z");
 
     private record ReportSource(ServiceName service, ClusterName cluster) {}
@@ -51,16 +52,18 @@ public final class CatalogBuilder {
     private final ServiceTableBuilder services = new ServiceTableBuilder(ServiceTable.EMPTY);
 
     /**
- * The service and cluster of each report whose name does not follow {@link MemberService#key}. Needed on removal, when only the key is known.
- */
+     * The service and cluster of each report whose name does not follow {@link MemberService#key}.
+     * Needed on removal, when only the key is known.
+     */
     private final Map<ResourceKey, ReportSource> nonCanonicalReports = new HashMap<>();
 
     private final Map<ClusterName, MemberCluster> members = new TreeMap<>();
     private final GlobalNamesBuilder globalNames = new GlobalNamesBuilder();
 
     /**
- * All objects except ServiceExports and MemberServices, retained for serialization. There are few of them.
- */
+     * All objects except ServiceExports and MemberServices, retained for serialization. There are
+     * few of them.
+     */
     private final Map<ResourceKey, StoredObject> nonServiceObjects = new TreeMap<>();
 
     private List<StoredObject> nonServiceSnapshot = List.of();
@@ -72,23 +75,17 @@ public final class CatalogBuilder {
 
     private final SlowStart slowStart;
 
-    /**
- * The latest time at which any member or service started serving.
- */
+    /** The latest time at which any member or service started serving. */
     private Instant latestServingStart = Instant.EPOCH;
 
     private Optional<Instant> nextRebuildAt = Optional.empty();
 
-    /**
- * The revision of each object that has changed since {@link #builtRevision}.
- */
+    /** The revision of each object that has changed since {@link #builtRevision}. */
     private final Map<ResourceKey, Revision> pendingRevisions = new HashMap<>();
 
     private Revision builtRevision = Revision.ZERO;
 
-    /**
- * Creates a builder with slow start disabled.
- */
+    /** Creates a builder with slow start disabled. */
     public CatalogBuilder() {
         this(SlowStart.NONE);
     }
@@ -98,9 +95,10 @@ public final class CatalogBuilder {
     }
 
     /**
- * Adds or replaces an object. Ignores it if a newer revision has been applied.
- * @throws DocumentException if the object is malformed; its previous version stays in effect
- */
+     * Adds or replaces an object. Ignores it if a newer revision has been applied.
+     *
+     * @throws DocumentException if the object is malformed; its previous version stays in effect
+     */
     public void put(StoredObject object) {
         ResourceKey key = object.key();
         if (isStaleElseRecord(key, object.revision())) {
@@ -126,9 +124,10 @@ public final class CatalogBuilder {
     }
 
     /**
- * Removes an object. Ignores an unknown key.
- * @param revision the revision of the deletion
- */
+     * Removes an object. Ignores an unknown key.
+     *
+     * @param revision the revision of the deletion
+     */
     public void remove(ResourceKey key, Revision revision) {
         if (isStaleElseRecord(key, revision)) {
             return;
@@ -156,23 +155,24 @@ public final class CatalogBuilder {
     }
 
     /**
- * Returns the time of the next slow-start step, when the caller must rebuild even without changes. Empty if no member is in slow start.
- */
+     * Returns the time of the next slow-start step, when the caller must rebuild even without
+     * changes. Empty if no member is in slow start.
+     */
     public Optional<Instant> nextRebuildAt() {
         return nextRebuildAt;
     }
 
-    /**
- * Builds a catalog in which no member is in slow start.
- */
+    /** Builds a catalog in which no member is in slow start. */
     public ServiceCatalog build(Revision revision) {
         return build(revision, Instant.MAX);
     }
 
     /**
- * Builds a catalog from all objects applied so far.
- * @param revision the revision up to which the input is complete; changes at or below it are ignored from now on
- */
+     * Builds a catalog from all objects applied so far.
+     *
+     * @param revision the revision up to which the input is complete; changes at or below it are
+     *     ignored from now on
+     */
     public ServiceCatalog build(Revision revision, Instant now) {
         if (globalNamesChanged || membersChanged) {
             nonServiceSnapshot = List.copyOf(nonServiceObjects.values());
@@ -185,12 +185,14 @@ public final class CatalogBuilder {
         view = view.withTime(advanceSlowStart(now));
         builtRevision = revision;
         pendingRevisions.clear();
-        return new ServiceCatalog(revision, services.build(), view, globalNames.build(), nonServiceSnapshot);
+        return new ServiceCatalog(
+                revision, services.build(), view, globalNames.build(), nonServiceSnapshot);
     }
 
     /**
- * Returns the time for which slow-start shares are computed. The time advances once per step, so that other rebuilds leave the shares unchanged.
- */
+     * Returns the time for which slow-start shares are computed. The time advances once per step,
+     * so that other rebuilds leave the shares unchanged.
+     */
     private Instant advanceSlowStart(Instant now) {
         Instant end = latestServingStart.plus(slowStart.duration());
         if (slowStart.duration().isZero() || !now.isBefore(end)) {
@@ -201,13 +203,17 @@ public final class CatalogBuilder {
             return view.evaluatedAt();
         }
         // A start time in the future must not postpone the steps of other members.
-        nextRebuildAt = Optional.of(slowStart.nextStep(latestServingStart.isAfter(now) ? now : latestServingStart, now));
+        nextRebuildAt =
+                Optional.of(
+                        slowStart.nextStep(
+                                latestServingStart.isAfter(now) ? now : latestServingStart, now));
         return now;
     }
 
     /**
- * Returns true if the change is already superseded; otherwise records its revision. The initial list has each object once and needs no check.
- */
+     * Returns true if the change is already superseded; otherwise records its revision. The initial
+     * list has each object once and needs no check.
+     */
     private boolean isStaleElseRecord(ResourceKey key, Revision revision) {
         if (builtRevision.equals(Revision.ZERO)) {
             return false;
@@ -232,7 +238,8 @@ public final class CatalogBuilder {
         } else if (nonCanonicalReports.containsKey(key)) {
             removeReport(key, object.revision());
         }
-        services.putReport(name, MemberServiceReport.of(object.created(), service.spec()), object.revision());
+        services.putReport(
+                name, MemberServiceReport.of(object.created(), service.spec()), object.revision());
     }
 
     private void removeReport(ResourceKey key, Revision revision) {
@@ -249,8 +256,9 @@ public final class CatalogBuilder {
     }
 
     /**
- * Returns the previous instance if nothing relevant changed, which is the usual case and keeps cached answers valid.
- */
+     * Returns the previous instance if nothing relevant changed, which is the usual case and keeps
+     * cached answers valid.
+     */
     private MemberRoutingView buildMemberView() {
         Map<ClusterName, MemberAvailability> availability = new HashMap<>();
         Map<ClusterName, List<String>> currentNetworks = new HashMap<>();
@@ -258,11 +266,18 @@ public final class CatalogBuilder {
             availability.put(name, MemberAvailability.of(member));
             currentNetworks.put(name, member.spec().networks());
         });
-        ClientNetworks clientNetworks = currentNetworks.equals(networks) ? view.networks() : ClientNetworks.of(currentNetworks);
+        ClientNetworks clientNetworks =
+                currentNetworks.equals(networks)
+                        ? view.networks()
+                        : ClientNetworks.of(currentNetworks);
         networks = currentNetworks;
         var next =
                 new MemberRoutingView(
-                        availability, clientNetworks, NetworkPaths.of(members.values()), slowStart, view.evaluatedAt());
+                        availability,
+                        clientNetworks,
+                        NetworkPaths.of(members.values()),
+                        slowStart,
+                        view.evaluatedAt());
         return next.equals(view) ? view : next;
     }
 

@@ -1,8 +1,8 @@
 package dev.portolan.discovery.catalog;
 
 import dev.portolan.discovery.table.PackedRecordReader;
-import dev.portolan.discovery.table.RecordTable;
 import dev.portolan.discovery.table.PackedRecordWriter;
+import dev.portolan.discovery.table.RecordTable;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -19,21 +19,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Serializes a service catalog to byte chunks, so that it can survive a restart. Services keep their in-memory encoding, so loading a million of them only copies bytes.
+ * Serializes a service catalog to byte chunks, so that it can survive a restart. Services keep
+ * their in-memory encoding, so loading a million of them only copies bytes.
  */
 public final class CatalogCodec {
-    /**
- * Increment this when the encoding changes, and keep the previous version readable.
- */
+    /** Increment this when the encoding changes, and keep the previous version readable. */
     private static final int FORMAT_VERSION = 3;
 
     private static final int UNSEEDED_FORMAT = 2;
 
     private CatalogCodec() {}
 
-    /**
- * Emits the chunks in the order that {@link #read} expects.
- */
+    /** Emits the chunks in the order that {@link #read} expects. */
     public static void write(ServiceCatalog catalog, Consumer<byte[]> chunks) {
         ServiceTable services = catalog.services();
         var header = new PackedRecordWriter();
@@ -52,16 +49,20 @@ public final class CatalogCodec {
     }
 
     /**
- * Restores a catalog.
- * @param chunks returns the next chunk on each call
- * @throws IllegalArgumentException if the format version is unsupported
- */
+     * Restores a catalog.
+     *
+     * @param chunks returns the next chunk on each call
+     * @throws IllegalArgumentException if the format version is unsupported
+     */
     public static ServiceCatalog read(Supplier<byte[]> chunks) {
         PackedRecordReader header = PackedRecordReader.of(chunks.get());
         long format = header.readVarLong();
         if (format != FORMAT_VERSION && format != UNSEEDED_FORMAT) {
             throw new IllegalArgumentException(
-                    "unsupported catalog format " + format + "; this version reads " + FORMAT_VERSION);
+                    "unsupported catalog format "
+                            + format
+                            + "; this version reads "
+                            + FORMAT_VERSION);
         }
         Revision revision = new Revision(header.readVarLong());
         int size = header.readVarInt();

@@ -1,10 +1,9 @@
 package dev.portolan.discovery.catalog;
 
 import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.member.NetworkPaths;
 import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.member.NetworkPaths;
 import dev.portolan.discovery.member.SlowStart;
-
 import dev.portolan.model.cluster.ClusterName;
 
 import java.time.Instant;
@@ -17,10 +16,12 @@ import java.util.stream.Stream;
 
 /**
  * The state of all member clusters that DNS answers depend on, apart from their services.
+ *
  * @param networks maps client addresses to members
  * @param paths latency and reachability between members
  * @param slowStart the traffic ramp for members that start serving
- * @param evaluatedAt the time for which slow-start shares are computed; {@link Instant#MAX} if no member is in slow start
+ * @param evaluatedAt the time for which slow-start shares are computed; {@link Instant#MAX} if no
+ *     member is in slow start
  */
 record MemberRoutingView(
         Map<ClusterName, MemberAvailability> availability,
@@ -29,22 +30,19 @@ record MemberRoutingView(
         SlowStart slowStart,
         Instant evaluatedAt) {
     static final MemberRoutingView NONE =
-            new MemberRoutingView(Map.of(), ClientNetworks.NONE, NetworkPaths.NONE, SlowStart.NONE, Instant.MAX);
+            new MemberRoutingView(
+                    Map.of(), ClientNetworks.NONE, NetworkPaths.NONE, SlowStart.NONE, Instant.MAX);
 
     MemberRoutingView {
         availability = Map.copyOf(availability);
     }
 
-    /**
- * Returns a member's availability. An unknown member counts as lost.
- */
+    /** Returns a member's availability. An unknown member counts as lost. */
     MemberAvailability availability(ClusterName member) {
         return availability.getOrDefault(member, MemberAvailability.LOST);
     }
 
-    /**
- * Returns true if any member may be in slow start.
- */
+    /** Returns true if any member may be in slow start. */
     boolean isSlowStartActive() {
         return !evaluatedAt.equals(Instant.MAX);
     }
@@ -56,9 +54,10 @@ record MemberRoutingView(
     }
 
     /**
- * Returns the number of answers out of ten that may include the report's member.
- * @param reports the reports of all exporters of the service, including this one
- */
+     * Returns the number of answers out of ten that may include the report's member.
+     *
+     * @param reports the reports of all exporters of the service, including this one
+     */
     int shareTenths(MemberServiceReport report, List<MemberServiceReport> reports) {
         if (!isSlowStartActive() || !isServing(report)) {
             return SlowStart.FULL_SHARE;

@@ -1,20 +1,19 @@
 package dev.portolan.discovery.catalog;
 
+import dev.portolan.discovery.packed.AddressCodec;
+import dev.portolan.discovery.packed.PackedAddresses;
+import dev.portolan.discovery.packed.PackedEndpoints;
 import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.packed.PackedEndpoints;
 import dev.portolan.discovery.service.ServiceExporter;
-import dev.portolan.discovery.packed.PackedAddresses;
-import dev.portolan.discovery.packed.AddressCodec;
-
 import dev.portolan.discovery.table.PackedRecordReader;
 import dev.portolan.discovery.table.PackedRecordWriter;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ExportConflicts;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.service.TrafficSettings;
 
@@ -27,13 +26,16 @@ import java.util.TreeMap;
 
 /**
  * The part of a MemberService that DNS depends on, and its compact encoding.
- * @param createdRevision the revision that created the report; breaks ties between exports of equal age
+ *
+ * @param createdRevision the revision that created the report; breaks ties between exports of equal
+ *     age
  * @param hasService whether the member has the Service itself, not only an import
  * @param exportedAt the creation time of the member's local ServiceExport, if any
  * @param servingSince the time at which the service gained ready endpoints, if observed
  * @param answerGateways whether clients inside members also get gateway addresses
  * @param drained whether new clients should go to other members if possible
- * @param targetPorts the ports that the pods of a headless service listen on; empty if these are the service's ports
+ * @param targetPorts the ports that the pods of a headless service listen on; empty if these are
+ *     the service's ports
  */
 record MemberServiceReport(
         ClusterName cluster,
@@ -59,9 +61,7 @@ record MemberServiceReport(
     private static final int DRAINED = 64;
     private static final int TARGET_PORTS = 128;
 
-    /**
- * Protocols that are encoded as their index. Any other is encoded as text.
- */
+    /** Protocols that are encoded as their index. Any other is encoded as text. */
     private static final List<String> PROTOCOLS = List.of("TCP", "UDP", "SCTP");
 
     // Merging ports and removing duplicate addresses take quadratic time, and happen during a
@@ -138,16 +138,17 @@ record MemberServiceReport(
     }
 
     /**
- * Returns the time since which the member exports the service, or empty if it does not.
- * @param federationExportedAt the creation time of the federation-wide ServiceExport, if any
- */
+     * Returns the time since which the member exports the service, or empty if it does not.
+     *
+     * @param federationExportedAt the creation time of the federation-wide ServiceExport, if any
+     */
     Optional<Instant> exportedSince(Optional<Instant> federationExportedAt) {
-        return hasService ? ExportConflicts.Export.earliestExportTime(federationExportedAt, exportedAt) : Optional.empty();
+        return hasService
+                ? ExportConflicts.Export.earliestExportTime(federationExportedAt, exportedAt)
+                : Optional.empty();
     }
 
-    /**
- * Returns true if both exports have the same type, ports and session affinity.
- */
+    /** Returns true if both exports have the same type, ports and session affinity. */
     boolean agreesWith(MemberServiceReport other) {
         return headless == other.headless
                 && ports.equals(other.ports)
@@ -171,9 +172,7 @@ record MemberServiceReport(
         return Optional.of(List.copyOf(backed));
     }
 
-    /**
- * Converts this report to the input of conflict resolution.
- */
+    /** Converts this report to the input of conflict resolution. */
     ExportConflicts.Export toExport(String service, Instant exportTime) {
         return new ExportConflicts.Export(
                 exportTime,
@@ -199,9 +198,7 @@ record MemberServiceReport(
                         false));
     }
 
-    /**
- * Encodes all fields except the cluster, which the enclosing record stores.
- */
+    /** Encodes all fields except the cluster, which the enclosing record stores. */
     void writeTo(PackedRecordWriter writer) {
         writer.putByte(
                 (hasService ? HAS_SERVICE : 0)
@@ -268,20 +265,25 @@ record MemberServiceReport(
     }
 
     private static Optional<Instant> readTime(int flag, PackedRecordReader reader) {
-        return flag == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(reader.readVarLong()));
+        return flag == 0
+                ? Optional.empty()
+                : Optional.of(Instant.ofEpochMilli(reader.readVarLong()));
     }
 
     /**
- * Returns true if an encoded report belongs to an exporter.
- * @param exportedByFederation whether a federation-wide ServiceExport exists
- */
+     * Returns true if an encoded report belongs to an exporter.
+     *
+     * @param exportedByFederation whether a federation-wide ServiceExport exists
+     */
     static boolean isExported(byte[] encoded, boolean exportedByFederation) {
-        return (encoded[0] & HAS_SERVICE) != 0 && (exportedByFederation || (encoded[0] & EXPORTED) != 0);
+        return (encoded[0] & HAS_SERVICE) != 0
+                && (exportedByFederation || (encoded[0] & EXPORTED) != 0);
     }
 
     /**
- * Collects the addresses that get PTR records: import IPs, and the endpoints of a headless service.
- */
+     * Collects the addresses that get PTR records: import IPs, and the endpoints of a headless
+     * service.
+     */
     static void collectReverseAddresses(PackedRecordReader encoded, List<byte[]> addresses) {
         int flags = encoded.readByte();
         var _ = encoded.readVarLong();
@@ -317,6 +319,8 @@ record MemberServiceReport(
         String name = reader.readString();
         int protocol = reader.readByte();
         return new ServicePort(
-                name, protocol < 0 ? reader.readString() : PROTOCOLS.get(protocol), reader.readVarInt());
+                name,
+                protocol < 0 ? reader.readString() : PROTOCOLS.get(protocol),
+                reader.readVarInt());
     }
 }

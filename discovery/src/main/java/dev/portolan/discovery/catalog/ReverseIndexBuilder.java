@@ -1,8 +1,8 @@
 package dev.portolan.discovery.catalog;
 
 import dev.portolan.discovery.table.PackedRecordReader;
-import dev.portolan.discovery.table.RecordTable;
 import dev.portolan.discovery.table.PackedRecordWriter;
+import dev.portolan.discovery.table.RecordTable;
 import dev.portolan.discovery.table.RecordTableBuilder;
 
 import java.nio.ByteBuffer;
@@ -15,8 +15,9 @@ import java.util.TreeSet;
 
 /**
  * Maintains the index from IP addresses to services that answers PTR queries.
- * 
- * <p>A record holds the address length, the address, and the four-byte hash of the service's key once for each occurrence of the address in a report. Not thread-safe.
+ *
+ * <p>A record holds the address length, the address, and the four-byte hash of the service's key
+ * once for each occurrence of the address in a report. Not thread-safe.
  */
 final class ReverseIndexBuilder {
     private final RecordTableBuilder index;
@@ -26,9 +27,7 @@ final class ReverseIndexBuilder {
         this.index = new RecordTableBuilder(table);
     }
 
-    /**
- * Returns the distinct key hashes of the services that use an address.
- */
+    /** Returns the distinct key hashes of the services that use an address. */
     static Set<Integer> find(RecordTable index, byte[] address) {
         PackedRecordReader record = index.find(key(address));
         Set<Integer> hashes = new TreeSet<>();
@@ -39,19 +38,22 @@ final class ReverseIndexBuilder {
     }
 
     /**
- * Applies the difference between a service's old and new addresses. Skips the common prefix and suffix, because most addresses of a large service do not change.
- */
+     * Applies the difference between a service's old and new addresses. Skips the common prefix and
+     * suffix, because most addresses of a large service do not change.
+     */
     @SuppressWarnings("ByteBufferBackingArray") // every buffer here wraps a whole array
     void update(int hash, List<byte[]> before, List<byte[]> after) {
         int commonPrefix = 0;
         int minSize = Math.min(before.size(), after.size());
-        while (commonPrefix < minSize && Arrays.equals(before.get(commonPrefix), after.get(commonPrefix))) {
+        while (commonPrefix < minSize
+                && Arrays.equals(before.get(commonPrefix), after.get(commonPrefix))) {
             commonPrefix++;
         }
         int commonSuffix = 0;
         while (commonSuffix < minSize - commonPrefix
                 && Arrays.equals(
-                        before.get(before.size() - 1 - commonSuffix), after.get(after.size() - 1 - commonSuffix))) {
+                        before.get(before.size() - 1 - commonSuffix),
+                        after.get(after.size() - 1 - commonSuffix))) {
             commonSuffix++;
         }
         Map<ByteBuffer, Integer> deltas = new HashMap<>();
@@ -75,8 +77,8 @@ final class ReverseIndexBuilder {
     }
 
     /**
- * Adds {@code delta} occurrences of a hash to an address, or removes them if it is negative.
- */
+     * Adds {@code delta} occurrences of a hash to an address, or removes them if it is negative.
+     */
     private void update(byte[] address, int hash, int delta) {
         byte[] key = key(address);
         PackedRecordReader record = index.find(key);

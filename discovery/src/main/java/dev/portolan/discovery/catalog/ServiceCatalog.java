@@ -1,28 +1,27 @@
 package dev.portolan.discovery.catalog;
 
 import dev.portolan.discovery.client.Cidr;
-import dev.portolan.discovery.service.ServiceExporter;
-import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.discovery.member.MemberAvailability;
-import dev.portolan.discovery.service.ImportedService;
+import dev.portolan.discovery.member.NetworkPaths;
+import dev.portolan.discovery.member.SlowStart;
+import dev.portolan.discovery.names.GlobalNames;
+import dev.portolan.discovery.routing.ExporterSelector;
+import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.discovery.service.ClusterEndpoint;
 import dev.portolan.discovery.service.ImportType;
-import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.member.NetworkPaths;
-import dev.portolan.discovery.client.ClientLocation;
-import dev.portolan.discovery.service.ServiceName;
-import dev.portolan.discovery.routing.ExporterSelector;
+import dev.portolan.discovery.service.ImportedService;
 import dev.portolan.discovery.service.ServiceAnswer;
-import dev.portolan.discovery.member.SlowStart;
-
-import dev.portolan.discovery.names.GlobalNames;
+import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.GlobalName;
+import dev.portolan.model.service.ServiceEndpoint;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,12 +36,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * An immutable snapshot of all exported services at one revision, from which DNS queries are answered. Share it between threads through a volatile reference.
+ * An immutable snapshot of all exported services at one revision, from which DNS queries are
+ * answered. Share it between threads through a volatile reference.
  */
 public final class ServiceCatalog {
-    /**
- * A spillover threshold that no load reaches.
- */
+    /** A spillover threshold that no load reaches. */
     public static final int NEVER_OVERLOADED = RoutingPreference.NEVER_OVERLOADED;
 
     public static final ServiceCatalog EMPTY =
@@ -60,16 +58,18 @@ public final class ServiceCatalog {
     private final List<StoredObject> nonServiceObjects;
 
     /**
- * A result of a reverse lookup.
- * @param endpoint the endpoint of a headless service; empty for an import IP
- * @param member the cluster that the address belongs to; an import IP is valid only inside it
- */
+     * A result of a reverse lookup.
+     *
+     * @param endpoint the endpoint of a headless service; empty for an import IP
+     * @param member the cluster that the address belongs to; an import IP is valid only inside it
+     */
     public record PtrTarget(
             ServiceName service, Optional<ClusterEndpoint> endpoint, ClusterName member) {}
 
     /**
- * @param nonServiceObjects the stored objects from which {@code members} and {@code globalNames} were built
- */
+     * @param nonServiceObjects the stored objects from which {@code members} and {@code
+     *     globalNames} were built
+     */
     ServiceCatalog(
             Revision revision,
             ServiceTable services,
@@ -95,20 +95,25 @@ public final class ServiceCatalog {
         return nonServiceObjects;
     }
 
-    /**
- * Creates a catalog from already merged services, without global names.
- */
+    /** Creates a catalog from already merged services, without global names. */
     public static ServiceCatalog of(
             Revision revision,
             List<ImportedService> services,
             ClientNetworks networks,
             LatencyMatrix latency) {
-        return of(revision, services, networks, NetworkPaths.allReachable(latency), SlowStart.NONE, Instant.MAX);
+        return of(
+                revision,
+                services,
+                networks,
+                NetworkPaths.allReachable(latency),
+                SlowStart.NONE,
+                Instant.MAX);
     }
 
     /**
- * Creates a catalog from already merged services, with the given reachability and slow-start state.
- */
+     * Creates a catalog from already merged services, with the given reachability and slow-start
+     * state.
+     */
     public static ServiceCatalog of(
             Revision revision,
             List<ImportedService> services,
@@ -123,7 +128,9 @@ public final class ServiceCatalog {
             for (MemberServiceReport report : MemberServiceReport.of(service)) {
                 builder.putReport(service.name(), report, revision);
             }
-            service.exporters().forEach(exporter -> availability.put(exporter.cluster(), exporter.availability()));
+            service.exporters()
+                    .forEach(exporter ->
+                            availability.put(exporter.cluster(), exporter.availability()));
         }
         return new ServiceCatalog(
                 revision,
@@ -133,126 +140,107 @@ public final class ServiceCatalog {
                 List.of());
     }
 
-    /**
- * Returns the store revision that this catalog reflects.
- */
+    /** Returns the store revision that this catalog reflects. */
     public Revision revision() {
         return revision;
     }
 
-    /**
- * Returns the number of exported services.
- */
+    /** Returns the number of exported services. */
     public int size() {
         return services.size();
     }
 
-    /**
- * Looks up a service. Each call decodes and merges the members' reports again.
- */
+    /** Looks up a service. Each call decodes and merges the members' reports again. */
     public Optional<ImportedService> find(ServiceName name) {
         return services.find(name, members);
     }
 
-    /**
- * Visits every service, in no particular order.
- */
+    /** Visits every service, in no particular order. */
     public void forEach(Consumer<ImportedService> action) {
         services.forEachName(name -> find(name).ifPresent(action));
     }
 
     /**
- * Returns the revision of a service's last change, or 0 if it is unknown. Among {@link #isCacheCompatibleWith compatible} catalogs, the same revision means the same answers.
- */
+     * Returns the revision of a service's last change, or 0 if it is unknown. Among {@link
+     * #isCacheCompatibleWith compatible} catalogs, the same revision means the same answers.
+     */
     public long lastChangeRevision(ServiceName name) {
         return services.lastChangeRevision(name);
     }
 
     /**
- * Returns true if a service is certainly unchanged since a {@link #isCacheCompatibleWith compatible} catalog of that revision. Cheaper than {@link #lastChangeRevision}, but a hash collision can yield false for an unchanged service.
- */
+     * Returns true if a service is certainly unchanged since a {@link #isCacheCompatibleWith
+     * compatible} catalog of that revision. Cheaper than {@link #lastChangeRevision}, but a hash
+     * collision can yield false for an unchanged service.
+     */
     public boolean isUnchangedSince(ServiceName name, long revision) {
         return isUnchangedSince(bucketOf(name), revision);
     }
 
-    /**
- * Returns a service's hash bucket for {@link #isUnchangedSince(int, long)}.
- */
+    /** Returns a service's hash bucket for {@link #isUnchangedSince(int, long)}. */
     public static int bucketOf(ServiceName name) {
         return ServiceChangeTracker.bucketOf(name);
     }
 
-    /**
- * Returns true if no service in the bucket has changed after the revision.
- */
+    /** Returns true if no service in the bucket has changed after the revision. */
     public boolean isUnchangedSince(int bucket, long revision) {
         return services.changeTracker().isUnchangedSince(bucket, revision);
     }
 
     /**
- * Returns true if both catalogs come from the same builder and have the same member state, so that cached answers for unchanged services stay valid.
- */
+     * Returns true if both catalogs come from the same builder and have the same member state, so
+     * that cached answers for unchanged services stay valid.
+     */
     @SuppressWarnings("ReferenceEquality") // a tracker sees only the changes of its own builder
     public boolean isCacheCompatibleWith(ServiceCatalog other) {
-        return services.changeTracker().equals(other.services.changeTracker()) && members.equals(other.members);
+        return services.changeTracker().equals(other.services.changeTracker())
+                && members.equals(other.members);
     }
 
-    /**
- * Returns true if slow start may make answers depend on {@link RoutingPreference#slot}.
- */
+    /** Returns true if slow start may make answers depend on {@link RoutingPreference#slot}. */
     public boolean isSlowStartActive() {
         return members.isSlowStartActive();
     }
 
-    /**
- * Returns the DNS names outside {@code clusterset.local}.
- */
+    /** Returns the DNS names outside {@code clusterset.local}. */
     public GlobalNames globalNames() {
         return globalNames;
     }
 
-    /**
- * Returns true if the namespace has an exported service.
- */
+    /** Returns true if the namespace has an exported service. */
     public boolean hasNamespace(Namespace namespace) {
         return services.namespaces().contains(namespace);
     }
 
-    /**
- * Returns the member network that contains a client address, if any.
- */
+    /** Returns the member network that contains a client address, if any. */
     public Optional<ClientNetworks.Match> locate(byte[] address) {
         return members.networks().locate(address);
     }
 
     /**
- * Resolves a service for a client, or returns empty if it does not exist.
- * 
- * <p>A headless service resolves to its ready endpoints. For other services, a client inside a member gets the local import IP, if one is allocated. All other clients get the exporters' gateways, best first.
- */
+     * Resolves a service for a client, or returns empty if it does not exist.
+     *
+     * <p>A headless service resolves to its ready endpoints. For other services, a client inside a
+     * member gets the local import IP, if one is allocated. All other clients get the exporters'
+     * gateways, best first.
+     */
     public Optional<ServiceAnswer> resolve(ServiceName name, ClientLocation client) {
         return resolve(name, client, RoutingPreference.ANY);
     }
 
-    /**
- * Resolves a service with the routing parameters of one query.
- */
+    /** Resolves a service with the routing parameters of one query. */
     public Optional<ServiceAnswer> resolve(
             ServiceName name, ClientLocation client, RoutingPreference preference) {
         return find(name).map(service -> answer(service, client, preference));
     }
 
-    /**
- * Returns a service's exporters, evaluated for a client, best first.
- */
+    /** Returns a service's exporters, evaluated for a client, best first. */
     public List<ExporterSelector.Candidate> candidates(
             ImportedService service, ClientLocation client, RoutingPreference preference) {
         return ExporterSelector.order(service, client.origin(), members.paths(), preference);
     }
 
-    /**
- * Returns the exporters that a GlobalName allows, evaluated for a client, best first.
- */
+    /** Returns the exporters that a GlobalName allows, evaluated for a client, best first. */
     public List<ExporterSelector.Candidate> candidates(
             GlobalName name, ClientLocation client, RoutingPreference preference) {
         Set<ClusterName> members =
@@ -266,8 +254,9 @@ public final class ServiceCatalog {
     }
 
     /**
- * Returns the PTR targets of an address that the client may see: imports in its own cluster, and endpoints of headless services.
- */
+     * Returns the PTR targets of an address that the client may see: imports in its own cluster,
+     * and endpoints of headless services.
+     */
     public List<PtrTarget> reverseLookup(byte[] address, ClientLocation client) {
         List<PtrTarget> visible = new ArrayList<>();
         for (ImportedService service : services.findByAddress(address, members)) {
@@ -323,9 +312,7 @@ public final class ServiceCatalog {
         return new ServiceAnswer.Addresses(service, gateways);
     }
 
-    /**
- * For a client inside a member, replaces pods in other pod networks with their gateways.
- */
+    /** For a client inside a member, replaces pods in other pod networks with their gateways. */
     private ImportedService asSeenFrom(ImportedService service, ClientLocation client) {
         return client instanceof ClientLocation.InMember inMember
                 ? service.mapExporters(exporter ->
@@ -351,16 +338,15 @@ public final class ServiceCatalog {
         return ready;
     }
 
-    /**
- * Returns an exporter's ready endpoints, whether or not the service is headless.
- */
+    /** Returns an exporter's ready endpoints, whether or not the service is headless. */
     public static List<ClusterEndpoint> readyEndpoints(ServiceExporter exporter) {
         List<ClusterEndpoint> ready = new ArrayList<>();
         addReady(exporter, 0, ready);
         return ready;
     }
 
-    private static void addReady(ServiceExporter exporter, int rank, List<ClusterEndpoint> endpoints) {
+    private static void addReady(
+            ServiceExporter exporter, int rank, List<ClusterEndpoint> endpoints) {
         for (ServiceEndpoint endpoint : exporter.endpoints()) {
             if (endpoint.ready()) {
                 endpoints.add(

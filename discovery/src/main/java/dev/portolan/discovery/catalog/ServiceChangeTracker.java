@@ -1,14 +1,14 @@
 package dev.portolan.discovery.catalog;
 
 import dev.portolan.discovery.service.ServiceName;
-
 import dev.portolan.model.resource.Revision;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The revision of the latest change in each hash bucket of service names. A cache can usually validate an entry with one array read.
- * 
+ * The revision of the latest change in each hash bucket of service names. A cache can usually
+ * validate an entry with one array read.
+ *
  * <p>One thread records changes before it publishes their catalog; any thread may read.
  */
 final class ServiceChangeTracker {
@@ -18,12 +18,11 @@ final class ServiceChangeTracker {
 
     void recordChange(ServiceName service, Revision revision) {
         int bucket = bucketOf(service);
-        latestRevisions.setRelease(bucket, Math.max(latestRevisions.getPlain(bucket), revision.value()));
+        latestRevisions.setRelease(
+                bucket, Math.max(latestRevisions.getPlain(bucket), revision.value()));
     }
 
-    /**
- * Returns true if no service in the bucket has changed after the revision.
- */
+    /** Returns true if no service in the bucket has changed after the revision. */
     boolean isUnchangedSince(int bucket, long revision) {
         return latestRevisions.getAcquire(bucket) <= revision;
     }

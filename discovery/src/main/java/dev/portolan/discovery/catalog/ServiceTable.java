@@ -4,7 +4,6 @@ import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ImportedService;
 import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
-
 import dev.portolan.discovery.table.PackedRecordReader;
 import dev.portolan.discovery.table.RecordTable;
 import dev.portolan.model.cluster.ClusterName;
@@ -26,13 +25,13 @@ import java.util.function.Consumer;
 /**
  * Compact storage for all services that member clusters report. A service is decoded on lookup.
  * Immutable, except for the shared change tracker.
- * 
+ *
  * <pre>
  * key:   namespace, name
  * value: revision of the last change, export time,
  *        then for each member: cluster index, length, {@link MemberServiceReport}
  * </pre>
- * 
+ *
  * @param changeTracker shared by all tables of one builder, so it also reflects later changes
  * @param reverseIndex maps addresses to services; see {@link ReverseIndexBuilder}
  * @param size the number of services with at least one exporter
@@ -60,14 +59,13 @@ record ServiceTable(
         namespaces = Set.copyOf(namespaces);
     }
 
-    /**
- * Returns a service's record key: namespace and name, each preceded by its length.
- */
+    /** Returns a service's record key: namespace and name, each preceded by its length. */
     static byte[] key(ServiceName service) {
         byte[] namespace = service.namespace().name().getBytes(StandardCharsets.UTF_8);
         byte[] name = service.name().getBytes(StandardCharsets.UTF_8);
         if (namespace.length > 255 || name.length > 255) {
-            throw new IllegalArgumentException("service name or namespace is longer than 255 bytes: " + service);
+            throw new IllegalArgumentException(
+                    "service name or namespace is longer than 255 bytes: " + service);
         }
         byte[] key = new byte[2 + namespace.length + name.length];
         key[0] = (byte) namespace.length;
@@ -78,8 +76,9 @@ record ServiceTable(
     }
 
     /**
- * Encodes the creation time of a federation-wide export as a positive number; 0 is reserved for no export.
- */
+     * Encodes the creation time of a federation-wide export as a positive number; 0 is reserved for
+     * no export.
+     */
     static long encodeExportTime(Instant since) {
         return 1 + Math.max(0, since.toEpochMilli());
     }
@@ -103,17 +102,13 @@ record ServiceTable(
         return found == null ? Optional.empty() : decodeService(name, found, members);
     }
 
-    /**
- * Returns the revision of a service's last change, or 0 if it is unknown.
- */
+    /** Returns the revision of a service's last change, or 0 if it is unknown. */
     long lastChangeRevision(ServiceName name) {
         PackedRecordReader found = services.find(key(name));
         return found == null ? 0 : found.readVarLong();
     }
 
-    /**
- * Visits the name of every service that has an exporter, in no particular order.
- */
+    /** Visits the name of every service that has an exporter, in no particular order. */
     void forEachName(Consumer<ServiceName> action) {
         services.forEach(record -> {
             ServiceName name = readKey(record);
@@ -122,7 +117,9 @@ record ServiceTable(
             boolean hasExporter = false;
             while (!hasExporter && record.hasMore()) {
                 var _ = record.readVarInt();
-                hasExporter = MemberServiceReport.isExported(record.readBytes(record.readVarInt()), exportedByFederation);
+                hasExporter =
+                        MemberServiceReport.isExported(
+                                record.readBytes(record.readVarInt()), exportedByFederation);
             }
             if (hasExporter) {
                 action.accept(name);
@@ -131,8 +128,9 @@ record ServiceTable(
     }
 
     /**
- * Returns the services whose reports contain the address, including endpoints that are not ready.
- */
+     * Returns the services whose reports contain the address, including endpoints that are not
+     * ready.
+     */
     List<ImportedService> findByAddress(byte[] address, MemberRoutingView members) {
         List<ImportedService> matches = new ArrayList<>();
         for (int hash : ReverseIndexBuilder.find(reverseIndex, address)) {
@@ -155,7 +153,8 @@ record ServiceTable(
         Map<ClusterName, List<String>> importIps = Map.of();
         while (record.hasMore()) {
             ClusterName cluster = clusters.get(record.readVarInt());
-            MemberServiceReport report = MemberServiceReport.read(cluster, record.slice(record.readVarInt()));
+            MemberServiceReport report =
+                    MemberServiceReport.read(cluster, record.slice(record.readVarInt()));
             if (report.exportedSince(federationExportedAt).isPresent()) {
                 exporting.add(report);
             }
@@ -175,7 +174,8 @@ record ServiceTable(
             List<MemberServiceReport> exporting,
             Map<ClusterName, List<String>> importIps,
             MemberRoutingView members) {
-        ExportConflicts.Resolution resolution = resolveConflicts(name, federationExportedAt, exporting);
+        ExportConflicts.Resolution resolution =
+                resolveConflicts(name, federationExportedAt, exporting);
         List<MemberServiceReport> served =
                 resolution.conflicts().isEmpty()
                         ? exporting
@@ -209,11 +209,11 @@ record ServiceTable(
                 resolution.conflicts());
     }
 
-    /**
- * Resolves conflicts between exports, with a fast path for the usual case that all agree.
- */
+    /** Resolves conflicts between exports, with a fast path for the usual case that all agree. */
     private static ExportConflicts.Resolution resolveConflicts(
-            ServiceName name, Optional<Instant> federationExportedAt, List<MemberServiceReport> exporting) {
+            ServiceName name,
+            Optional<Instant> federationExportedAt,
+            List<MemberServiceReport> exporting) {
         MemberServiceReport first = exporting.getFirst();
         boolean agreed = true;
         for (int i = 1; agreed && i < exporting.size(); i++) {

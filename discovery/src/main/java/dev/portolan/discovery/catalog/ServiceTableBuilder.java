@@ -1,7 +1,6 @@
 package dev.portolan.discovery.catalog;
 
 import dev.portolan.discovery.service.ServiceName;
-
 import dev.portolan.discovery.table.PackedRecordReader;
 import dev.portolan.discovery.table.PackedRecordWriter;
 import dev.portolan.discovery.table.RecordTableBuilder;
@@ -17,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Applies exports and member reports incrementally to a {@link ServiceTable}. A change copies only the page with the service's record, and the reverse index pages of added or removed addresses. Not thread-safe.
+ * Applies exports and member reports incrementally to a {@link ServiceTable}. A change copies only
+ * the page with the service's record, and the reverse index pages of added or removed addresses.
+ * Not thread-safe.
  */
 final class ServiceTableBuilder {
     private final ServiceChangeTracker changeTracker = new ServiceChangeTracker();
@@ -26,17 +27,13 @@ final class ServiceTableBuilder {
     private final List<ClusterName> clusters;
     private final Map<String, Integer> clusterIds = new HashMap<>();
 
-    /**
- * The number of exported services in each namespace.
- */
+    /** The number of exported services in each namespace. */
     private final Map<Namespace, Integer> serviceCounts = new HashMap<>();
 
     private final PackedRecordWriter writer = new PackedRecordWriter();
     private int size;
 
-    /**
- * Creates a builder that starts with the table's contents.
- */
+    /** Creates a builder that starts with the table's contents. */
     ServiceTableBuilder(ServiceTable table) {
         this.services = new RecordTableBuilder(table.services());
         this.reverseIndex = new ReverseIndexBuilder(table.reverseIndex());
@@ -49,19 +46,20 @@ final class ServiceTableBuilder {
     }
 
     /**
- * The parsed record of one service.
- * @param encodedExportTime the result of {@link ServiceTable#encodeExportTime}, or 0 without a federation-wide export
- * @param reports sorted by cluster name
- */
-    private record ServiceEntry(long lastChangeRevision, long encodedExportTime, List<EncodedReport> reports) {
+     * The parsed record of one service.
+     *
+     * @param encodedExportTime the result of {@link ServiceTable#encodeExportTime}, or 0 without a
+     *     federation-wide export
+     * @param reports sorted by cluster name
+     */
+    private record ServiceEntry(
+            long lastChangeRevision, long encodedExportTime, List<EncodedReport> reports) {
         boolean hasExporter() {
             return reports.stream().anyMatch(report -> report.isExported(encodedExportTime != 0));
         }
     }
 
-    /**
- * A member's report in encoded form, with the index of its cluster.
- */
+    /** A member's report in encoded form, with the index of its cluster. */
     @SuppressWarnings("ArrayRecordComponent") // compared only by contentEquals
     private record EncodedReport(int cluster, byte[] bytes) {
         boolean isExported(boolean exportedByFederation) {
@@ -73,9 +71,7 @@ final class ServiceTableBuilder {
         }
     }
 
-    /**
- * Records a federation-wide ServiceExport and its creation time.
- */
+    /** Records a federation-wide ServiceExport and its creation time. */
     void putExport(ServiceName service, Instant since, Revision revision) {
         ServiceEntry before = readEntry(service);
         replace(service, before, revision, ServiceTable.encodeExportTime(since), before.reports());
@@ -87,14 +83,17 @@ final class ServiceTableBuilder {
     }
 
     void putReport(ServiceName service, MemberServiceReport report, Revision revision) {
-        int clusterId = clusterIds.computeIfAbsent(report.cluster().value(), _ -> registerCluster(report.cluster()));
+        int clusterId =
+                clusterIds.computeIfAbsent(
+                        report.cluster().value(), _ -> registerCluster(report.cluster()));
         writer.clear();
         report.writeTo(writer);
         EncodedReport encoded = new EncodedReport(clusterId, writer.toBytes());
         ServiceEntry before = readEntry(service);
         List<EncodedReport> reports = without(before.reports(), clusterId);
         int index = 0;
-        while (index < reports.size() && clusterOf(reports.get(index)).compareTo(report.cluster()) < 0) {
+        while (index < reports.size()
+                && clusterOf(reports.get(index)).compareTo(report.cluster()) < 0) {
             index++;
         }
         reports.add(index, encoded);
@@ -116,7 +115,12 @@ final class ServiceTableBuilder {
 
     ServiceTable build() {
         return new ServiceTable(
-                changeTracker, services.build(), reverseIndex.build(), size, clusters, serviceCounts.keySet());
+                changeTracker,
+                services.build(),
+                reverseIndex.build(),
+                size,
+                clusters,
+                serviceCounts.keySet());
     }
 
     private int registerCluster(ClusterName cluster) {
@@ -156,7 +160,11 @@ final class ServiceTableBuilder {
             long encodedExportTime,
             List<EncodedReport> reports) {
         changeTracker.recordChange(service, revision);
-        ServiceEntry after = new ServiceEntry(Math.max(before.lastChangeRevision(), revision.value()), encodedExportTime, reports);
+        ServiceEntry after =
+                new ServiceEntry(
+                        Math.max(before.lastChangeRevision(), revision.value()),
+                        encodedExportTime,
+                        reports);
         byte[] key = ServiceTable.key(service);
         if (after.encodedExportTime() == 0 && after.reports().isEmpty()) {
             services.remove(key);
@@ -183,18 +191,21 @@ final class ServiceTableBuilder {
         if (before != after) {
             int delta = after ? 1 : -1;
             size += delta;
-            serviceCounts.merge(namespace, delta, (current, added) -> current + added == 0 ? null : current + added);
+            serviceCounts.merge(
+                    namespace,
+                    delta,
+                    (current, added) -> current + added == 0 ? null : current + added);
         }
     }
 
-    /**
- * Returns the PTR addresses of the reports that have no identical copy in {@code others}.
- */
-    private static List<byte[]> addressesOfChangedReports(List<EncodedReport> reports, List<EncodedReport> others) {
+    /** Returns the PTR addresses of the reports that have no identical copy in {@code others}. */
+    private static List<byte[]> addressesOfChangedReports(
+            List<EncodedReport> reports, List<EncodedReport> others) {
         List<byte[]> addresses = new ArrayList<>();
         for (EncodedReport report : reports) {
             if (others.stream().noneMatch(report::contentEquals)) {
-                MemberServiceReport.collectReverseAddresses(PackedRecordReader.of(report.bytes), addresses);
+                MemberServiceReport.collectReverseAddresses(
+                        PackedRecordReader.of(report.bytes), addresses);
             }
         }
         return addresses;

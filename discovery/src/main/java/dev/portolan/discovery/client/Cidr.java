@@ -3,9 +3,7 @@ package dev.portolan.discovery.client;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/**
- * An IPv4 or IPv6 network in CIDR notation. Host bits are allowed and ignored.
- */
+/** An IPv4 or IPv6 network in CIDR notation. Host bits are allowed and ignored. */
 public final class Cidr {
     private final byte[] address;
     private final int prefixLength;
@@ -19,9 +17,7 @@ public final class Cidr {
         return address.clone();
     }
 
-    /**
- * Returns the prefix length in bits.
- */
+    /** Returns the prefix length in bits. */
     public int prefixLength() {
         return prefixLength;
     }
@@ -34,16 +30,15 @@ public final class Cidr {
         byte[] bytes =
                 parseAddress(slash < 0 ? text : text.substring(0, slash))
                         .orElseThrow(() -> invalidCidr(text));
-        int prefixLength = slash < 0 ? bytes.length * 8 : parsePrefixLength(text, text.substring(slash + 1));
+        int prefixLength =
+                slash < 0 ? bytes.length * 8 : parsePrefixLength(text, text.substring(slash + 1));
         if (prefixLength < 0 || prefixLength > bytes.length * 8) {
             throw invalidCidr(text);
         }
         return new Cidr(bytes, prefixLength);
     }
 
-    /**
- * Parses an IP literal into 4 or 16 bytes. Returns empty for any other text.
- */
+    /** Parses an IP literal into 4 or 16 bytes. Returns empty for any other text. */
     public static Optional<byte[]> parseAddress(String address) {
         try {
             return Optional.of(InetAddress.ofLiteral(address).getAddress());
@@ -60,9 +55,7 @@ public final class Cidr {
         }
     }
 
-    /**
- * Returns true if this network contains the 4- or 16-byte address.
- */
+    /** Returns true if this network contains the 4- or 16-byte address. */
     public boolean contains(byte[] candidate) {
         if (candidate.length != address.length) {
             return false;
@@ -74,7 +67,11 @@ public final class Cidr {
             }
         }
         int remainingBits = prefixLength % 8;
-        return remainingBits == 0 || ((candidate[wholeBytes] ^ address[wholeBytes]) & (0xff00 >> remainingBits) & 0xff) == 0;
+        return remainingBits == 0
+                || ((candidate[wholeBytes] ^ address[wholeBytes])
+                                & (0xff00 >> remainingBits)
+                                & 0xff)
+                        == 0;
     }
 
     private static IllegalArgumentException invalidCidr(String text) {

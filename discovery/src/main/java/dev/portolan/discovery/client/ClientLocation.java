@@ -6,17 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
 
-/**
- * The location of a DNS client relative to the member clusters.
- */
+/** The location of a DNS client relative to the member clusters. */
 public sealed interface ClientLocation {
-    /**
- * A client inside a member cluster. It normally gets the IP of that member's ServiceImport.
- */
+    /** A client inside a member cluster. It normally gets the IP of that member's ServiceImport. */
     record InMember(ClusterName member) implements ClientLocation {
-        /**
- * Hand-written because the JIT compiles it sooner than a record's generated method.
- */
+        /** Hand-written because the JIT compiles it sooner than a record's generated method. */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof InMember inMember && inMember.member.equals(member);
@@ -29,13 +23,12 @@ public sealed interface ClientLocation {
     }
 
     /**
- * A client outside all member clusters.
- * @param near the member whose measured latencies approximate the client's, if any
- */
+     * A client outside all member clusters.
+     *
+     * @param near the member whose measured latencies approximate the client's, if any
+     */
     record Outside(Optional<ClusterName> near) implements ClientLocation {
-        /**
- * Hand-written because the JIT compiles it sooner than a record's generated method.
- */
+        /** Hand-written because the JIT compiles it sooner than a record's generated method. */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Outside outside && outside.near.equals(near);
@@ -47,16 +40,12 @@ public sealed interface ClientLocation {
         }
     }
 
-    /**
- * Returns a location outside all members, with unknown latency to them.
- */
+    /** Returns a location outside all members, with unknown latency to them. */
     static ClientLocation anywhere() {
         return new Outside(Optional.empty());
     }
 
-    /**
- * Returns the member from which latency is measured for this client.
- */
+    /** Returns the member from which latency is measured for this client. */
     default Optional<ClusterName> origin() {
         return switch (this) {
             case InMember inMember -> Optional.of(inMember.member());

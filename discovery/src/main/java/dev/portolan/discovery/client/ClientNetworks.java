@@ -10,21 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * An index that maps a client address to a member cluster by longest prefix match. Immutable.
- */
+/** An index that maps a client address to a member cluster by longest prefix match. Immutable. */
 public final class ClientNetworks {
     public static final ClientNetworks NONE = new ClientNetworks(new HashMap<>());
 
     /**
- * The result of a lookup.
- * @param prefixLength the prefix length of the matching network, in bits
- */
+     * The result of a lookup.
+     *
+     * @param prefixLength the prefix length of the matching network, in bits
+     */
     public record Match(ClientLocation location, int prefixLength) {}
 
-    /**
- * The networks of one IP version, with their distinct prefix lengths in descending order.
- */
+    /** The networks of one IP version, with their distinct prefix lengths in descending order. */
     private static final class AddressFamilyIndex {
         private final Map<Network, Match> networks;
         private final int[] prefixLengths;
@@ -53,8 +50,8 @@ public final class ClientNetworks {
     }
 
     /**
- * A masked address used as a hash key; IPv4 uses only {@code high}. Created for every query.
- */
+     * A masked address used as a hash key; IPv4 uses only {@code high}. Created for every query.
+     */
     private record Network(boolean isIpv6, int length, long high, long low) {
         static Network of(byte[] address, int length) {
             boolean isIpv6 = address.length > Integer.BYTES;
@@ -63,9 +60,7 @@ public final class ClientNetworks {
             return new Network(isIpv6, length, high, low);
         }
 
-        /**
- * Hand-written because the JIT compiles it sooner than a record's generated method.
- */
+        /** Hand-written because the JIT compiles it sooner than a record's generated method. */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Network network
@@ -102,8 +97,9 @@ public final class ClientNetworks {
     }
 
     /**
- * Indexes the {@code spec.networks} of each MemberCluster. If members list the same network, the first by name wins. Skips invalid CIDRs, which admission rejects.
- */
+     * Indexes the {@code spec.networks} of each MemberCluster. If members list the same network,
+     * the first by name wins. Skips invalid CIDRs, which admission rejects.
+     */
     public static ClientNetworks of(Map<ClusterName, List<String>> networks) {
         Map<Network, Match> matches = new HashMap<>();
         new TreeMap<>(networks)
@@ -121,9 +117,7 @@ public final class ClientNetworks {
         return new ClientNetworks(matches);
     }
 
-    /**
- * Returns the most specific network that contains the 4- or 16-byte address.
- */
+    /** Returns the most specific network that contains the 4- or 16-byte address. */
     public Optional<Match> locate(byte[] address) {
         return (address.length > Integer.BYTES ? ipv6 : ipv4).locate(address);
     }

@@ -8,24 +8,23 @@ import java.util.Optional;
 
 /**
  * The ability of a member cluster to take traffic.
+ *
  * @param ready whether its pods serve, even if its API server is unreachable
  * @param drained whether the whole cluster is being drained
- * @param loadPercent the higher of its CPU and memory utilization, rounded to 5% so that jitter does not change DNS answers
+ * @param loadPercent the higher of its CPU and memory utilization, rounded to 5% so that jitter
+ *     does not change DNS answers
  * @param servingSince the time it started serving; empty if it is not serving or started long ago
  */
-public record MemberAvailability(boolean ready, boolean drained, int loadPercent, Optional<Instant> servingSince) {
+public record MemberAvailability(
+        boolean ready, boolean drained, int loadPercent, Optional<Instant> servingSince) {
     public static final MemberAvailability READY = new MemberAvailability(true, false, 0);
 
-    /**
- * A member that is not serving. Its endpoints are only the last known ones.
- */
+    /** A member that is not serving. Its endpoints are only the last known ones. */
     public static final MemberAvailability LOST = new MemberAvailability(false, false, 0);
 
     private static final int LOAD_STEP_PERCENT = 5;
 
-    /**
- * Creates an availability without a start time, so that slow start does not apply.
- */
+    /** Creates an availability without a start time, so that slow start does not apply. */
     public MemberAvailability(boolean ready, boolean drained, int loadPercent) {
         this(ready, drained, loadPercent, Optional.empty());
     }

@@ -11,6 +11,7 @@ import java.util.Set;
 
 /**
  * Latency and reachability between member clusters, as measured by their agents.
+ *
  * @param unreachable for each member, the members whose gateways fail its probes
  * @param podNetworks the name of each member's shared pod network, if it has one
  */
@@ -25,9 +26,7 @@ public record NetworkPaths(
         podNetworks = Map.copyOf(podNetworks);
     }
 
-    /**
- * Returns paths on which every gateway is reachable.
- */
+    /** Returns paths on which every gateway is reachable. */
     public static NetworkPaths allReachable(LatencyMatrix latency) {
         return new NetworkPaths(latency, Map.of(), Map.of());
     }
@@ -47,9 +46,7 @@ public record NetworkPaths(
         return new NetworkPaths(LatencyMatrix.of(members), unreachable, podNetworks);
     }
 
-    /**
- * Returns true if pods of one member reach pods of the other without a gateway.
- */
+    /** Returns true if pods of one member reach pods of the other without a gateway. */
     public boolean sharePodNetwork(ClusterName from, ClusterName to) {
         String network = podNetworks.get(from);
         return from.equals(to) || (network != null && network.equals(podNetworks.get(to)));

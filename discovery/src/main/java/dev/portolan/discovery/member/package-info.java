@@ -1,5 +1,6 @@
 /**
- * The state of member clusters that affects DNS answers: readiness, load, latency, reachability and slow start.
+ * The state of member clusters that affects DNS answers: readiness, load, latency, reachability and
+ * slow start.
  */
 @NullMarked
 package dev.portolan.discovery.member;

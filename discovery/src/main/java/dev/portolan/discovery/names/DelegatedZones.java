@@ -15,9 +15,7 @@ import java.util.Set;
  * Immutable.
  */
 final class DelegatedZones {
-    /**
- * The service discovery zones, which cannot be delegated.
- */
+    /** The service discovery zones, which cannot be delegated. */
     private static final List<String> RESERVED = List.of("clusterset.local", "cluster.local");
 
     private final Map<String, Set<String>> namespacesByZone = new HashMap<>();

@@ -24,9 +24,7 @@ import java.util.function.Function;
 public final class GlobalNames {
     public static final GlobalNames NONE = new GlobalNames(new DelegatedZones(List.of()));
 
-    /**
- * The maximum number of refusals reported for one object.
- */
+    /** The maximum number of refusals reported for one object. */
     public static final int MAX_REFUSALS = 10;
 
     private static final Size MAX_PER_NAME = new Size(256, 32_768);
@@ -116,7 +114,8 @@ public final class GlobalNames {
     private void add(NameClaim claim, Function<String, Namespace> ownerOf) {
         checkSyntax(claim)
                 .or(() ->
-                        zones.denialReason(claim).map(message -> claim.refusal(Reason.NotDelegated, message)))
+                        zones.denialReason(claim)
+                                .map(message -> claim.refusal(Reason.NotDelegated, message)))
                 .or(() -> checkOwner(claim, ownerOf))
                 .or(() -> checkLimits(claim))
                 .or(() -> checkConflicts(claim))
@@ -151,8 +150,7 @@ public final class GlobalNames {
                 : Optional.empty();
     }
 
-    private Optional<NameRefusal> checkOwner(
-            NameClaim claim, Function<String, Namespace> ownerOf) {
+    private Optional<NameRefusal> checkOwner(NameClaim claim, Function<String, Namespace> ownerOf) {
         String branch = zones.branchOf(claim.name());
         Namespace owner = ownerOf.apply(branch);
         return owner.equals(claim.source().namespace())
@@ -218,7 +216,8 @@ public final class GlobalNames {
         if (claim.provides("DNAME") && (other.provides("DNAME") || other.provides("NS"))) {
             return Optional.of("a DNAME excludes NS and other DNAME records");
         }
-        if (claim instanceof NameClaim.OfService && (other.provides("A") || other.provides("AAAA"))) {
+        if (claim instanceof NameClaim.OfService
+                && (other.provides("A") || other.provides("AAAA"))) {
             return Optional.of("a GlobalName must be the only source of addresses for its name");
         }
         return Optional.empty();

@@ -18,9 +18,7 @@ import java.util.TreeMap;
  * so the result does not depend on the order of the calls. Not thread-safe.
  */
 public final class GlobalNamesBuilder {
-    /**
- * The resource types that claim DNS names.
- */
+    /** The resource types that claim DNS names. */
     public static final List<ResourceType> CLAIM_TYPES =
             List.of(ResourceType.GLOBAL_NAMES, ResourceType.DNS_ENDPOINTS);
 

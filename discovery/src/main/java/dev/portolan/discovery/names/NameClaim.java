@@ -9,9 +9,7 @@ import dev.portolan.model.service.GlobalName;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A request to serve a DNS name: a GlobalName, or one endpoint of a DNSEndpoint.
- */
+/** A request to serve a DNS name: a GlobalName, or one endpoint of a DNSEndpoint. */
 sealed interface NameClaim {
     ResourceKey source();
 

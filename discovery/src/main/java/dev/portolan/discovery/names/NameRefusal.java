@@ -8,9 +8,7 @@ package dev.portolan.discovery.names;
 public record NameRefusal(String field, Reason reason, String message) {
     private static final int MAX_MESSAGE_LENGTH = 1024;
 
-    /**
- * Truncates the message, which quotes a tenant's input, so that it fits into a status.
- */
+    /** Truncates the message, which quotes a tenant's input, so that it fits into a status. */
     public NameRefusal {
         message = message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
     }

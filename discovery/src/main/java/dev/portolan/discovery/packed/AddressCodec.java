@@ -1,7 +1,6 @@
 package dev.portolan.discovery.packed;
 
 import dev.portolan.discovery.client.Cidr;
-
 import dev.portolan.discovery.table.PackedRecordReader;
 import dev.portolan.discovery.table.PackedRecordWriter;
 
@@ -9,12 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * A compact, lossless encoding of address strings. A canonical IPv4 address takes five bytes; IPv6 addresses and hostnames are stored as text.
+ * A compact, lossless encoding of address strings. A canonical IPv4 address takes five bytes; IPv6
+ * addresses and hostnames are stored as text.
  */
 public final class AddressCodec {
-    /**
- * Marks a binary IPv4 address. Any other tag is the text's length plus one.
- */
+    /** Marks a binary IPv4 address. Any other tag is the text's length plus one. */
     private static final int IPV4_TAG = 0;
 
     private static final int MAX_IPV4_TEXT_LENGTH = 15;
@@ -64,9 +62,7 @@ public final class AddressCodec {
         reader.skip(tag == IPV4_TAG ? 4 : tag - 1);
     }
 
-    /**
- * Reads one entry and appends it to the list as 4 or 16 bytes. Skips hostnames.
- */
+    /** Reads one entry and appends it to the list as 4 or 16 bytes. Skips hostnames. */
     public static void readBytes(PackedRecordReader reader, List<byte[]> addresses) {
         int tag = reader.readVarInt();
         if (tag == IPV4_TAG) {
@@ -78,8 +74,8 @@ public final class AddressCodec {
     }
 
     /**
- * Parses an IPv4 address without leading zeros. Returns 0 for any other text, and for 0.0.0.0.
- */
+     * Parses an IPv4 address without leading zeros. Returns 0 for any other text, and for 0.0.0.0.
+     */
     private static int parseCanonicalIpv4(String text) {
         int bits = 0;
         int octet = -1;

@@ -1,7 +1,6 @@
 package dev.portolan.discovery.packed;
 
 import dev.portolan.discovery.client.Cidr;
-
 import dev.portolan.discovery.table.PackedRecordReader;
 import dev.portolan.discovery.table.PackedRecordWriter;
 
@@ -9,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An immutable list of encoded addresses. Strings are created lazily, because DNS responses need only the bytes.
+ * An immutable list of encoded addresses. Strings are created lazily, because DNS responses need
+ * only the bytes.
  */
 public final class PackedAddresses extends PackedList<String> {
     private PackedAddresses(int size, PackedRecordReader packed) {
@@ -33,16 +33,12 @@ public final class PackedAddresses extends PackedList<String> {
         return packed;
     }
 
-    /**
- * Returns an immutable copy without decoding a packed list.
- */
+    /** Returns an immutable copy without decoding a packed list. */
     public static List<String> copyOf(List<String> addresses) {
         return addresses instanceof PackedAddresses ? addresses : List.copyOf(addresses);
     }
 
-    /**
- * Returns each IP address as 4 or 16 bytes, skipping hostnames.
- */
+    /** Returns each IP address as 4 or 16 bytes, skipping hostnames. */
     public static List<byte[]> bytesOf(List<String> addresses) {
         List<byte[]> result = new ArrayList<>(addresses.size());
         if (addresses instanceof PackedAddresses packedList) {

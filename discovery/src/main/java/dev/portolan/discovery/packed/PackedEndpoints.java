@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An immutable list of encoded endpoints. They are decoded lazily, because most DNS answers need only their count.
+ * An immutable list of encoded endpoints. They are decoded lazily, because most DNS answers need
+ * only their count.
  */
 public final class PackedEndpoints extends PackedList<ServiceEndpoint> {
     private static final int READY = 1;
@@ -26,15 +27,17 @@ public final class PackedEndpoints extends PackedList<ServiceEndpoint> {
         writer.putVarLong(endpoints.stream().filter(ServiceEndpoint::ready).count());
         for (ServiceEndpoint endpoint : endpoints) {
             writer.putByte(
-                    (endpoint.ready() ? READY : 0) | (endpoint.hostname().isPresent() ? HAS_HOSTNAME : 0));
+                    (endpoint.ready() ? READY : 0)
+                            | (endpoint.hostname().isPresent() ? HAS_HOSTNAME : 0));
             AddressCodec.write(endpoint.address(), writer);
             endpoint.hostname().ifPresent(writer::putString);
         }
     }
 
     /**
- * Wraps the rest of the record without decoding it. The endpoints must be the record's last field.
- */
+     * Wraps the rest of the record without decoding it. The endpoints must be the record's last
+     * field.
+     */
     public static List<ServiceEndpoint> read(PackedRecordReader reader) {
         int size = reader.readVarInt();
         int readyCount = reader.readVarInt();

@@ -9,34 +9,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.RandomAccess;
 
-/**
- * An immutable list that decodes its elements from bytes on first access.
- */
+/** An immutable list that decodes its elements from bytes on first access. */
 abstract class PackedList<T> extends AbstractList<T> implements RandomAccess {
     private final int size;
     private final PackedRecordReader packed;
 
     /**
- * Cached without synchronization. The race is benign: all threads decode equal, immutable lists.
- */
+     * Cached without synchronization. The race is benign: all threads decode equal, immutable
+     * lists.
+     */
     private @Nullable List<T> unpacked;
 
     /**
- * @param packed a reader positioned at the first element
- */
+     * @param packed a reader positioned at the first element
+     */
     PackedList(int size, PackedRecordReader packed) {
         this.size = size;
         this.packed = packed;
     }
 
-    /**
- * Decodes the next element.
- */
+    /** Decodes the next element. */
     abstract T unpack(PackedRecordReader reader);
 
-    /**
- * Returns an independent reader positioned at the first element.
- */
+    /** Returns an independent reader positioned at the first element. */
     PackedRecordReader newReader() {
         return packed.duplicate();
     }

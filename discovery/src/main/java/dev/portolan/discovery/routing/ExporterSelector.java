@@ -1,11 +1,10 @@
 package dev.portolan.discovery.routing;
 
+import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.member.NetworkPaths;
+import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.discovery.service.ImportedService;
 import dev.portolan.discovery.service.ServiceExporter;
-import dev.portolan.discovery.member.NetworkPaths;
-import dev.portolan.discovery.member.MemberAvailability;
-import dev.portolan.discovery.member.SlowStart;
-
 import dev.portolan.model.cluster.ClusterName;
 
 import java.util.ArrayList;
@@ -16,68 +15,56 @@ import java.util.OptionalDouble;
 
 /**
  * Orders the member clusters that export a service, and selects the ones for a DNS answer.
- * 
- * <p>The order is by health tier, then lowest latency, then most ready endpoints, then name. Latency is rounded to milliseconds so that jitter does not reorder members. Stateless.
+ *
+ * <p>The order is by health tier, then lowest latency, then most ready endpoints, then name.
+ * Latency is rounded to milliseconds so that jitter does not reorder members. Stateless.
  */
 public final class ExporterSelector {
     private ExporterSelector() {}
 
     /**
- * The health of an exporter, best first. An answer uses only the best tier that has an exporter.
- */
+     * The health of an exporter, best first. An answer uses only the best tier that has an
+     * exporter.
+     */
     public enum HealthTier {
-        /**
- * The member is serving and has ready endpoints.
- */
+        /** The member is serving and has ready endpoints. */
         HEALTHY,
-        /**
- * The member is healthy, but {@link SlowStart} excludes it from this query's slot.
- */
+        /** The member is healthy, but {@link SlowStart} excludes it from this query's slot. */
         STARTING,
-        /**
- * The member's load has reached the spillover threshold.
- */
+        /** The member's load has reached the spillover threshold. */
         OVERLOADED,
-        /**
- * The member, or this service in it, is being drained.
- */
+        /** The member, or this service in it, is being drained. */
         DRAINING,
-        /**
- * The member is not serving, but its last report had ready endpoints.
- */
+        /** The member is not serving, but its last report had ready endpoints. */
         LAST_KNOWN,
-        /**
- * The member's gateway fails the probes from the client's cluster.
- */
+        /** The member's gateway fails the probes from the client's cluster. */
         UNREACHABLE,
-        /**
- * The member has no ready endpoint and is never selected.
- */
+        /** The member has no ready endpoint and is never selected. */
         UNUSABLE
     }
 
     /**
- * An exporter as evaluated for one query.
- * @param latencyMillis the round-trip time from the client's location, if measured
- * @param chosen whether the answer includes this exporter
- */
+     * An exporter as evaluated for one query.
+     *
+     * @param latencyMillis the round-trip time from the client's location, if measured
+     * @param chosen whether the answer includes this exporter
+     */
     public record Candidate(
-            ServiceExporter exporter, HealthTier tier, OptionalDouble latencyMillis, boolean chosen) {
+            ServiceExporter exporter,
+            HealthTier tier,
+            OptionalDouble latencyMillis,
+            boolean chosen) {
         public ClusterName cluster() {
             return exporter.cluster();
         }
 
-        /**
- * Returns a human-readable explanation of this candidate's rank.
- */
+        /** Returns a human-readable explanation of this candidate's rank. */
         public String reason() {
             return ExporterSelector.reason(this);
         }
     }
 
-    /**
- * Coprime with the number of slots, so multiplying by it permutes them.
- */
+    /** Coprime with the number of slots, so multiplying by it permutes them. */
     private static final int SLOT_STRIDE = 7;
 
     private static final Comparator<Candidate> BEST_FIRST =
@@ -87,9 +74,11 @@ public final class ExporterSelector {
                     .thenComparing(Candidate::cluster);
 
     /**
- * Returns all exporters, best first, with the selected ones marked. Falls back to unhealthy tiers, because a possibly stale answer is better than none.
- * @param origin the member from which latency is measured; if empty, latency is ignored
- */
+     * Returns all exporters, best first, with the selected ones marked. Falls back to unhealthy
+     * tiers, because a possibly stale answer is better than none.
+     *
+     * @param origin the member from which latency is measured; if empty, latency is ignored
+     */
     public static List<Candidate> order(
             ImportedService service,
             Optional<ClusterName> origin,
@@ -129,13 +118,21 @@ public final class ExporterSelector {
     }
 
     /**
- * Returns the index of the candidate that comes first in a slot. Chosen candidates get slots in proportion to their free capacity. The stride spreads the low slots, which include members in slow start, over all candidates.
- */
+     * Returns the index of the candidate that comes first in a slot. Chosen candidates get slots in
+     * proportion to their free capacity. The stride spreads the low slots, which include members in
+     * slow start, over all candidates.
+     */
     private static int indexForSlot(List<Candidate> candidates, int slot) {
-        double totalWeight = candidates.stream().mapToDouble(ExporterSelector::capacityWeight).sum();
-        double target = (slot * SLOT_STRIDE % SlowStart.FULL_SHARE + 0.5) / SlowStart.FULL_SHARE * totalWeight;
+        double totalWeight =
+                candidates.stream().mapToDouble(ExporterSelector::capacityWeight).sum();
+        double target =
+                (slot * SLOT_STRIDE % SlowStart.FULL_SHARE + 0.5)
+                        / SlowStart.FULL_SHARE
+                        * totalWeight;
         int index = 0;
-        for (double cumulativeWeight = capacityWeight(candidates.getFirst()); cumulativeWeight < target; index++) {
+        for (double cumulativeWeight = capacityWeight(candidates.getFirst());
+                cumulativeWeight < target;
+                index++) {
             cumulativeWeight += capacityWeight(candidates.get(index + 1));
         }
         return index;
@@ -148,15 +145,20 @@ public final class ExporterSelector {
     }
 
     private static Candidate evaluate(
-            ServiceExporter exporter, Optional<ClusterName> origin, NetworkPaths paths, RoutingPreference preference) {
+            ServiceExporter exporter,
+            Optional<ClusterName> origin,
+            NetworkPaths paths,
+            RoutingPreference preference) {
         OptionalDouble latency =
                 origin.map(from -> paths.latency().between(from, exporter.cluster()))
                         .orElse(OptionalDouble.empty());
-        boolean unreachable = origin.isPresent() && paths.isUnreachable(origin.get(), exporter.cluster());
+        boolean unreachable =
+                origin.isPresent() && paths.isUnreachable(origin.get(), exporter.cluster());
         return new Candidate(exporter, tierOf(exporter, unreachable, preference), latency, false);
     }
 
-    private static HealthTier tierOf(ServiceExporter exporter, boolean unreachable, RoutingPreference preference) {
+    private static HealthTier tierOf(
+            ServiceExporter exporter, boolean unreachable, RoutingPreference preference) {
         MemberAvailability member = exporter.availability();
         if (exporter.readyEndpointCount() == 0) {
             return HealthTier.UNUSABLE;
@@ -173,7 +175,9 @@ public final class ExporterSelector {
         if (member.loadPercent() >= preference.spillPercent()) {
             return HealthTier.OVERLOADED;
         }
-        return preference.slot() < exporter.shareTenths() ? HealthTier.HEALTHY : HealthTier.STARTING;
+        return preference.slot() < exporter.shareTenths()
+                ? HealthTier.HEALTHY
+                : HealthTier.STARTING;
     }
 
     private static Candidate markChosen(Candidate candidate) {
@@ -191,17 +195,28 @@ public final class ExporterSelector {
                             + ", "
                             + describeReadiness(exporter);
             case STARTING ->
-                    (chosen ? "" : "left out: ") + "in slow start, included in " + exporter.shareTenths() + " of 10 answers, " + describeLatency(candidate);
+                    (chosen ? "" : "left out: ")
+                            + "in slow start, included in "
+                            + exporter.shareTenths()
+                            + " of 10 answers, "
+                            + describeLatency(candidate);
             case OVERLOADED ->
-                    (chosen ? "" : "left out: ") + "overloaded at " + exporter.availability().loadPercent() + "% utilization, " + describeLatency(candidate);
+                    (chosen ? "" : "left out: ")
+                            + "overloaded at "
+                            + exporter.availability().loadPercent()
+                            + "% utilization, "
+                            + describeLatency(candidate);
             case DRAINING ->
                     (chosen ? "" : "left out: ")
-                            + (exporter.availability().drained() ? "the member" : "the service there")
+                            + (exporter.availability().drained()
+                                    ? "the member"
+                                    : "the service there")
                             + " is drained, "
                             + describeLatency(candidate);
             case LAST_KNOWN ->
                     chosen
-                            ? "not Ready, but no other member is healthy; last reported " + describeReadiness(exporter)
+                            ? "not Ready, but no other member is healthy; last reported "
+                                    + describeReadiness(exporter)
                             : "left out: the member is not Ready";
             case UNREACHABLE ->
                     chosen

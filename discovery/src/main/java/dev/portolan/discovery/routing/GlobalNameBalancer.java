@@ -14,12 +14,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Applies the load-balancing strategy of a GlobalName to choose the gateway addresses for one query. Stateless.
+ * Applies the load-balancing strategy of a GlobalName to choose the gateway addresses for one
+ * query. Stateless.
  */
 public final class GlobalNameBalancer {
-    /**
- * The sticky strategy treats a /24 (IPv4) or /56 (IPv6) as one client.
- */
+    /** The sticky strategy treats a /24 (IPv4) or /56 (IPv6) as one client. */
     private static final int NETWORK_BYTES_V4 = 3;
 
     private static final int NETWORK_BYTES_V6 = 7;
@@ -27,12 +26,13 @@ public final class GlobalNameBalancer {
     private GlobalNameBalancer() {}
 
     /**
- * Returns gateway addresses in order of preference, or an empty list if no exporter qualifies.
- * @param candidates the evaluated exporters, best first
- * @param client the client's address, 4 or 16 bytes
- * @param location the client's location, used only by {@link GlobalName.Strategy#Geo}
- * @param random used only by {@link GlobalName.Strategy#Weighted}
- */
+     * Returns gateway addresses in order of preference, or an empty list if no exporter qualifies.
+     *
+     * @param candidates the evaluated exporters, best first
+     * @param client the client's address, 4 or 16 bytes
+     * @param location the client's location, used only by {@link GlobalName.Strategy#Geo}
+     * @param random used only by {@link GlobalName.Strategy#Weighted}
+     */
     public static List<String> addresses(
             GlobalName.Spec spec,
             List<Candidate> candidates,
@@ -47,7 +47,8 @@ public final class GlobalNameBalancer {
                     case Weighted -> pickByWeight(spec, chosen, random).stream().toList();
                     case Failover ->
                             minBy(chosen, candidate -> failoverOrder(spec, candidate.cluster()));
-                    case Sticky -> minBy(chosen, candidate -> rendezvousHash(client, candidate.cluster()));
+                    case Sticky ->
+                            minBy(chosen, candidate -> rendezvousHash(client, candidate.cluster()));
                 };
         return selected.stream()
                 .flatMap(candidate -> candidate.exporter().gatewayAddresses().stream())
@@ -59,16 +60,14 @@ public final class GlobalNameBalancer {
         return candidates.stream().min(Comparator.comparingLong(sortKey)).stream().toList();
     }
 
-    /**
- * Returns the candidates that match the client's location most specifically.
- */
+    /** Returns the candidates that match the client's location most specifically. */
     private static List<Candidate> bestGeoMatches(
             GlobalName.Spec spec, List<Candidate> candidates, GlobalName.GeoLocation location) {
         Map<Integer, List<Candidate>> byGeoScore =
                 candidates.stream()
                         .collect(
-                                Collectors.groupingBy(
-                                        candidate -> geoScore(spec, candidate.cluster(), location)));
+                                Collectors.groupingBy(candidate ->
+                                        geoScore(spec, candidate.cluster(), location)));
         return byGeoScore.entrySet().stream()
                 .max(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue)
@@ -76,8 +75,9 @@ public final class GlobalNameBalancer {
     }
 
     /**
- * Returns 3 for a country match, 2 for a continent match, 1 for a member without locations, and otherwise 0.
- */
+     * Returns 3 for a country match, 2 for a continent match, 1 for a member without locations, and
+     * otherwise 0.
+     */
     private static int geoScore(
             GlobalName.Spec spec, ClusterName cluster, GlobalName.GeoLocation location) {
         return spec.members().stream()
@@ -126,8 +126,9 @@ public final class GlobalNameBalancer {
     }
 
     /**
- * Hashes the client's network with a member's name; the lowest hash wins. When a member disappears, only its own clients move.
- */
+     * Hashes the client's network with a member's name; the lowest hash wins. When a member
+     * disappears, only its own clients move.
+     */
     private static long rendezvousHash(byte[] client, ClusterName cluster) {
         int length = client.length == 4 ? NETWORK_BYTES_V4 : NETWORK_BYTES_V6;
         long hash = Arrays.hashCode(Arrays.copyOf(client, length));

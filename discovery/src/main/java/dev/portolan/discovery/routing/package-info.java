@@ -1,6 +1,4 @@
-/**
- * Chooses and orders the member clusters in a DNS answer by health, latency and load.
- */
+/** Chooses and orders the member clusters in a DNS answer by health, latency and load. */
 @NullMarked
 package dev.portolan.discovery.routing;
 

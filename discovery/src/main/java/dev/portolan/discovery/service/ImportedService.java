@@ -11,7 +11,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * A multi-cluster service, merged from all member clusters that export it.
- * @param answerGateways whether clients inside members also get gateway addresses ({@code portolan.dev/answer: gateways})
+ *
+ * @param answerGateways whether clients inside members also get gateway addresses ({@code
+ *     portolan.dev/answer: gateways})
  * @param ports the union of the exporters' ports; the oldest export wins a conflict
  * @param exporters sorted by cluster name, without exporters of a conflicting type
  * @param importIps the ServiceImport's IPs in each importing member
@@ -32,16 +34,16 @@ public record ImportedService(
         conflicts = List.copyOf(conflicts);
     }
 
-    /**
- * Returns a copy with only the exporters in the given members.
- */
+    /** Returns a copy with only the exporters in the given members. */
     public ImportedService restrictedTo(Set<ClusterName> members) {
         return new ImportedService(
                 name,
                 type,
                 answerGateways,
                 ports,
-                exporters.stream().filter(exporter -> members.contains(exporter.cluster())).toList(),
+                exporters.stream()
+                        .filter(exporter -> members.contains(exporter.cluster()))
+                        .toList(),
                 importIps,
                 conflicts);
     }
@@ -58,8 +60,9 @@ public record ImportedService(
     }
 
     /**
- * Returns true if slow start makes the answer depend on the query's slot. Always false for a headless service, whose clients need all endpoints.
- */
+     * Returns true if slow start makes the answer depend on the query's slot. Always false for a
+     * headless service, whose clients need all endpoints.
+     */
     public boolean isInSlowStart() {
         if (type == ImportType.HEADLESS) {
             return false;
@@ -72,9 +75,7 @@ public record ImportedService(
         return false;
     }
 
-    /**
- * Returns the ServiceImport's IPs in a member, or an empty list if none is allocated yet.
- */
+    /** Returns the ServiceImport's IPs in a member, or an empty list if none is allocated yet. */
     public List<String> importIps(ClusterName member) {
         return importIps.getOrDefault(member, List.of());
     }

@@ -5,25 +5,23 @@ import dev.portolan.discovery.packed.PackedAddresses;
 import java.util.List;
 
 /**
- * The result of resolving a service for one client. Lists are in order of preference and may be empty.
+ * The result of resolving a service for one client. Lists are in order of preference and may be
+ * empty.
  */
 public sealed interface ServiceAnswer {
-    /**
- * Returns the resolved service.
- */
+    /** Returns the resolved service. */
     ImportedService service();
 
     /**
- * Load-balanced addresses: the import IPs in the client's cluster, or the gateways of exporting members.
- */
+     * Load-balanced addresses: the import IPs in the client's cluster, or the gateways of exporting
+     * members.
+     */
     record Addresses(ImportedService service, List<String> addresses) implements ServiceAnswer {
         public Addresses {
             addresses = PackedAddresses.copyOf(addresses);
         }
 
-        /**
- * Returns each address as 4 or 16 bytes, skipping load balancer hostnames.
- */
+        /** Returns each address as 4 or 16 bytes, skipping load balancer hostnames. */
         public List<byte[]> bytes() {
             return PackedAddresses.bytesOf(addresses);
         }

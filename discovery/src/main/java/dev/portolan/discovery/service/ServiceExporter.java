@@ -1,10 +1,9 @@
 package dev.portolan.discovery.service;
 
-import dev.portolan.discovery.packed.PackedEndpoints;
-import dev.portolan.discovery.packed.PackedAddresses;
 import dev.portolan.discovery.member.MemberAvailability;
 import dev.portolan.discovery.member.SlowStart;
-
+import dev.portolan.discovery.packed.PackedAddresses;
+import dev.portolan.discovery.packed.PackedEndpoints;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
@@ -14,11 +13,14 @@ import java.util.Optional;
 
 /**
  * A member cluster that exports a service, with its endpoints.
+ *
  * @param availability the cluster's ability to take traffic
  * @param gatewayAddresses the addresses that reach the service from outside the cluster
- * @param shareTenths the number of answers out of ten that may include it; below ten only during slow start
+ * @param shareTenths the number of answers out of ten that may include it; below ten only during
+ *     slow start
  * @param drained whether new clients of this service should go to other members if possible
- * @param endpointPorts the ports of a headless service that this member backs, with the numbers that its pods listen on; absent if these are the service's ports
+ * @param endpointPorts the ports of a headless service that this member backs, with the numbers
+ *     that its pods listen on; absent if these are the service's ports
  */
 public record ServiceExporter(
         ClusterName cluster,
@@ -29,9 +31,7 @@ public record ServiceExporter(
         int shareTenths,
         boolean drained,
         Optional<List<ServicePort>> endpointPorts) {
-    /**
- * Creates an exporter that is neither in slow start nor drained.
- */
+    /** Creates an exporter that is neither in slow start nor drained. */
     public ServiceExporter(
             ClusterName cluster,
             MemberAvailability availability,
@@ -60,8 +60,9 @@ public record ServiceExporter(
     }
 
     /**
- * Returns this exporter as seen from another pod network, with gateways in place of pods. Unchanged if it has no gateway.
- */
+     * Returns this exporter as seen from another pod network, with gateways in place of pods.
+     * Unchanged if it has no gateway.
+     */
     public ServiceExporter behindGateway() {
         if (gatewayAddresses.isEmpty()) {
             return this;

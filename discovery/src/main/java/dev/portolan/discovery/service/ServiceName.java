@@ -5,7 +5,8 @@ import dev.portolan.model.resource.Namespace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a multi-cluster service. The same namespace and name identify the same service in every member cluster (KEP-1645).
+ * The name of a multi-cluster service. The same namespace and name identify the same service in
+ * every member cluster (KEP-1645).
  */
 public record ServiceName(Namespace namespace, String name) implements Comparable<ServiceName> {
     public static ServiceName of(String namespace, String name) {
@@ -13,8 +14,9 @@ public record ServiceName(Namespace namespace, String name) implements Comparabl
     }
 
     /**
- * Hand-written because every query calls it, and the JIT compiles it sooner than a record's generated method.
- */
+     * Hand-written because every query calls it, and the JIT compiles it sooner than a record's
+     * generated method.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ServiceName service

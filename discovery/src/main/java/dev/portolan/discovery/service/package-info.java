@@ -1,5 +1,6 @@
 /**
- * Immutable values that describe a multi-cluster service (KEP-1645): its name, exporters and endpoints.
+ * Immutable values that describe a multi-cluster service (KEP-1645): its name, exporters and
+ * endpoints.
  */
 @NullMarked
 package dev.portolan.discovery.service;

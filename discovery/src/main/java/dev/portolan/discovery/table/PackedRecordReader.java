@@ -3,9 +3,7 @@ package dev.portolan.discovery.table;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * A sequential decoder for the fields that {@link PackedRecordWriter} encodes. Not thread-safe.
- */
+/** A sequential decoder for the fields that {@link PackedRecordWriter} encodes. Not thread-safe. */
 public final class PackedRecordReader {
     private final byte[] bytes;
     private final int end;
@@ -40,9 +38,7 @@ public final class PackedRecordReader {
         }
     }
 
-    /**
- * Reads a varint that is known to fit into an int.
- */
+    /** Reads a varint that is known to fit into an int. */
     public int readVarInt() {
         return (int) readVarLong();
     }
@@ -54,16 +50,12 @@ public final class PackedRecordReader {
         return text;
     }
 
-    /**
- * Returns an independent reader at the same position.
- */
+    /** Returns an independent reader at the same position. */
     public PackedRecordReader duplicate() {
         return new PackedRecordReader(bytes, position, end);
     }
 
-    /**
- * Returns a reader for the next {@code length} bytes, and skips them in this one.
- */
+    /** Returns a reader for the next {@code length} bytes, and skips them in this one. */
     public PackedRecordReader slice(int length) {
         var slice = new PackedRecordReader(bytes, position, position + length);
         position += length;
@@ -80,9 +72,7 @@ public final class PackedRecordReader {
         return copy;
     }
 
-    /**
- * Returns a copy of the remaining bytes.
- */
+    /** Returns a copy of the remaining bytes. */
     public byte[] readRemaining() {
         return readBytes(end - position);
     }

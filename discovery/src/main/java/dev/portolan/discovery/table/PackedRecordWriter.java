@@ -4,7 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A growable buffer that encodes the fields of a binary record. Reusable after {@link #clear}. Not thread-safe.
+ * A growable buffer that encodes the fields of a binary record. Reusable after {@link #clear}. Not
+ * thread-safe.
  */
 public final class PackedRecordWriter {
     private byte[] bytes = new byte[256];
@@ -23,9 +24,7 @@ public final class PackedRecordWriter {
         bytes[length++] = (byte) value;
     }
 
-    /**
- * Appends an unsigned LEB128 varint. A negative value takes ten bytes.
- */
+    /** Appends an unsigned LEB128 varint. A negative value takes ten bytes. */
     public void putVarLong(long value) {
         ensureCapacity(10);
         long remaining = value;

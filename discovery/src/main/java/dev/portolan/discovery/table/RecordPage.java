@@ -6,7 +6,9 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Operations on one bucket of a {@link RecordTable}. A page is an immutable byte array: the record count, then the hash and end offset of each record, then the records. Header fields are little-endian 32-bit integers.
+ * Operations on one bucket of a {@link RecordTable}. A page is an immutable byte array: the record
+ * count, then the hash and end offset of each record, then the records. Header fields are
+ * little-endian 32-bit integers.
  */
 final class RecordPage {
     static final byte[] EMPTY = new byte[4];
@@ -38,9 +40,7 @@ final class RecordPage {
         return 4 + 8 * count;
     }
 
-    /**
- * Returns the index of the record that starts with the key, or -1.
- */
+    /** Returns the index of the record that starts with the key, or -1. */
     static int find(byte[] page, int hash, byte[] key) {
         prefetch(page);
         int count = count(page);
@@ -57,8 +57,9 @@ final class RecordPage {
     }
 
     /**
- * Reads one byte of each cache line, so that the CPU loads them in parallel. Otherwise a lookup would stall on the header and again on the record.
- */
+     * Reads one byte of each cache line, so that the CPU loads them in parallel. Otherwise a lookup
+     * would stall on the header and again on the record.
+     */
     private static void prefetch(byte[] page) {
         int sum = 0;
         for (int offset = 0; offset < page.length; offset += CACHE_LINE_BYTES) {
@@ -69,9 +70,7 @@ final class RecordPage {
         }
     }
 
-    /**
- * Returns a copy with the record appended.
- */
+    /** Returns a copy with the record appended. */
     static byte[] append(byte[] page, int hash, byte[] record) {
         int count = count(page);
         int dataBytes = page.length - headerBytes(count);
@@ -86,9 +85,7 @@ final class RecordPage {
         return result;
     }
 
-    /**
- * Returns a copy with the record at the index replaced.
- */
+    /** Returns a copy with the record at the index replaced. */
     static byte[] replace(byte[] page, int index, byte[] record) {
         int count = count(page);
         int start = start(page, index);
@@ -105,8 +102,9 @@ final class RecordPage {
     }
 
     /**
- * Returns a copy with only the records whose hash bit equals {@code isSet}. Used to split a page.
- */
+     * Returns a copy with only the records whose hash bit equals {@code isSet}. Used to split a
+     * page.
+     */
     static byte[] filterByHashBit(byte[] page, int bit, boolean isSet) {
         int count = count(page);
         int matchCount = 0;

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * An immutable hash table of binary records, each of which starts with its key. No key may be a prefix of another. {@link RecordTableBuilder} creates new versions that share unchanged pages.
+ * An immutable hash table of binary records, each of which starts with its key. No key may be a
+ * prefix of another. {@link RecordTableBuilder} creates new versions that share unchanged pages.
  */
 public final class RecordTable {
     public static final RecordTable EMPTY = new RecordTableBuilder().build();
@@ -23,8 +24,9 @@ public final class RecordTable {
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     /**
- * The pages, in segments of {@link #PAGES_PER_SEGMENT}, so that an update copies few references.
- */
+     * The pages, in segments of {@link #PAGES_PER_SEGMENT}, so that an update copies few
+     * references.
+     */
     private final byte[][][] segments;
 
     private final int pageCount;
@@ -43,8 +45,8 @@ public final class RecordTable {
     }
 
     /**
- * Returns a reader positioned after the key of the matching record, or null if there is none.
- */
+     * Returns a reader positioned after the key of the matching record, or null if there is none.
+     */
     public @Nullable PackedRecordReader find(byte[] key) {
         int hash = hash(key, seed);
         byte[] page = page(pageOf(hash, pageCount));
@@ -52,38 +54,38 @@ public final class RecordTable {
         return index < 0
                 ? null
                 : new PackedRecordReader(
-                        page, RecordPage.start(page, index) + key.length, RecordPage.end(page, index));
+                        page,
+                        RecordPage.start(page, index) + key.length,
+                        RecordPage.end(page, index));
     }
 
-    /**
- * Returns the whole records whose keys have this hash. More than one is rare.
- */
+    /** Returns the whole records whose keys have this hash. More than one is rare. */
     public List<PackedRecordReader> findByHash(int hash) {
         byte[] page = page(pageOf(hash, pageCount));
         List<PackedRecordReader> found = new ArrayList<>(1);
         for (int i = 0; i < RecordPage.count(page); i++) {
             if (RecordPage.hash(page, i) == hash) {
-                found.add(new PackedRecordReader(page, RecordPage.start(page, i), RecordPage.end(page, i)));
+                found.add(
+                        new PackedRecordReader(
+                                page, RecordPage.start(page, i), RecordPage.end(page, i)));
             }
         }
         return found;
     }
 
-    /**
- * Visits every record, including its key, in no particular order.
- */
+    /** Visits every record, including its key, in no particular order. */
     public void forEach(Consumer<PackedRecordReader> action) {
         for (int pageIndex = 0; pageIndex < pageCount; pageIndex++) {
             byte[] page = page(pageIndex);
             for (int i = 0; i < RecordPage.count(page); i++) {
-                action.accept(new PackedRecordReader(page, RecordPage.start(page, i), RecordPage.end(page, i)));
+                action.accept(
+                        new PackedRecordReader(
+                                page, RecordPage.start(page, i), RecordPage.end(page, i)));
             }
         }
     }
 
-    /**
- * Serializes the table as chunks for {@link #read}.
- */
+    /** Serializes the table as chunks for {@link #read}. */
     public void write(Consumer<byte[]> chunks) {
         var header = new PackedRecordWriter();
         header.putVarLong(pageCount);
@@ -96,9 +98,10 @@ public final class RecordTable {
     }
 
     /**
- * Restores a table.
- * @param chunks returns the next chunk on each call; the table takes ownership of the arrays
- */
+     * Restores a table.
+     *
+     * @param chunks returns the next chunk on each call; the table takes ownership of the arrays
+     */
     public static RecordTable read(Supplier<byte[]> chunks) {
         PackedRecordReader header = PackedRecordReader.of(chunks.get());
         int pageCount = header.readVarInt();
@@ -110,7 +113,8 @@ public final class RecordTable {
             if ((pageIndex & (PAGES_PER_SEGMENT - 1)) == 0) {
                 segments[pageIndex >>> SEGMENT_BITS] = new byte[PAGES_PER_SEGMENT][];
             }
-            segments[pageIndex >>> SEGMENT_BITS][pageIndex & (PAGES_PER_SEGMENT - 1)] = chunks.get();
+            segments[pageIndex >>> SEGMENT_BITS][pageIndex & (PAGES_PER_SEGMENT - 1)] =
+                    chunks.get();
         }
         return new RecordTable(segments, pageCount, size, seed);
     }
@@ -128,17 +132,16 @@ public final class RecordTable {
     }
 
     /**
- * Returns the page index for a hash. Adding a page splits only one existing page (Litwin, <i>Linear Hashing</i>, 1980).
- */
+     * Returns the page index for a hash. Adding a page splits only one existing page (Litwin,
+     * <i>Linear Hashing</i>, 1980).
+     */
     static int pageOf(int hash, int pageCount) {
         int half = Integer.highestOneBit(pageCount);
         int page = hash & ((half << 1) - 1);
         return page < pageCount ? page : page - half;
     }
 
-    /**
- * Hashes a key. Do not change the function: its results are stored in files.
- */
+    /** Hashes a key. Do not change the function: its results are stored in files. */
     static int hash(byte[] key, long seed) {
         long hash = seed ^ (key.length * 0x9E3779B97F4A7C15L);
         int offset = 0;

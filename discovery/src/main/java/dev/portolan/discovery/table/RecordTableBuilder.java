@@ -6,19 +6,20 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
- * A copy-on-write builder for successive versions of a {@link RecordTable}. A change copies one page; the first change to a segment after a build also copies that segment's references. Not thread-safe.
+ * A copy-on-write builder for successive versions of a {@link RecordTable}. A change copies one
+ * page; the first change to a segment after a build also copies that segment's references. Not
+ * thread-safe.
  */
 public final class RecordTableBuilder {
-    /**
- * The average load of a page. A higher value slows updates; a lower one takes more memory.
- */
+    /** The average load of a page. A higher value slows updates; a lower one takes more memory. */
     private static final int RECORDS_PER_PAGE = 12;
 
     private byte[][][] segments;
 
     /**
- * True for each segment that no built table shares, and that may therefore be modified in place.
- */
+     * True for each segment that no built table shares, and that may therefore be modified in
+     * place.
+     */
     private boolean[] segmentOwned;
 
     private int pageCount;
@@ -35,12 +36,12 @@ public final class RecordTableBuilder {
         this.segments[0][0] = RecordPage.EMPTY;
     }
 
-    /**
- * Creates a builder that starts with the table's contents.
- */
+    /** Creates a builder that starts with the table's contents. */
     public RecordTableBuilder(RecordTable table) {
         this();
-        int segmentCount = (table.pageCount() + RecordTable.PAGES_PER_SEGMENT - 1) >>> RecordTable.SEGMENT_BITS;
+        int segmentCount =
+                (table.pageCount() + RecordTable.PAGES_PER_SEGMENT - 1)
+                        >>> RecordTable.SEGMENT_BITS;
         segments = new byte[segmentCount][RecordTable.PAGES_PER_SEGMENT][];
         segmentOwned = new boolean[segmentCount];
         Arrays.fill(segmentOwned, true);
@@ -53,16 +54,17 @@ public final class RecordTableBuilder {
     }
 
     /**
- * Returns a reader positioned after the key of the matching record, or null if there is none.
- */
+     * Returns a reader positioned after the key of the matching record, or null if there is none.
+     */
     public @Nullable PackedRecordReader find(byte[] key) {
         return new RecordTable(segments, pageCount, size, seed).find(key);
     }
 
     /**
- * Inserts or replaces a record.
- * @param record must start with the key
- */
+     * Inserts or replaces a record.
+     *
+     * @param record must start with the key
+     */
     public void put(byte[] key, byte[] record) {
         int hash = hash(key);
         int pageIndex = RecordTable.pageOf(hash, pageCount);
@@ -79,9 +81,7 @@ public final class RecordTableBuilder {
         }
     }
 
-    /**
- * Removes a record if it exists.
- */
+    /** Removes a record if it exists. */
     public void remove(byte[] key) {
         int hash = hash(key);
         int pageIndex = RecordTable.pageOf(hash, pageCount);
@@ -92,9 +92,7 @@ public final class RecordTableBuilder {
         }
     }
 
-    /**
- * Returns an immutable snapshot. The builder remains usable.
- */
+    /** Returns an immutable snapshot. The builder remains usable. */
     public RecordTable build() {
         Arrays.fill(segmentOwned, false);
         return new RecordTable(segments.clone(), pageCount, size, seed);
@@ -107,9 +105,7 @@ public final class RecordTableBuilder {
         return RecordTable.hash(key, seed);
     }
 
-    /**
- * Adds a page by splitting the next one in linear-hashing order.
- */
+    /** Adds a page by splitting the next one in linear-hashing order. */
     private void split() {
         int half = Integer.highestOneBit(pageCount);
         int splitIndex = pageCount - half;
@@ -120,7 +116,8 @@ public final class RecordTableBuilder {
     }
 
     private byte[] page(int pageIndex) {
-        return segments[pageIndex >>> RecordTable.SEGMENT_BITS][pageIndex & (RecordTable.PAGES_PER_SEGMENT - 1)];
+        return segments[pageIndex >>> RecordTable.SEGMENT_BITS][
+                pageIndex & (RecordTable.PAGES_PER_SEGMENT - 1)];
     }
 
     private void setPage(int pageIndex, byte[] page) {

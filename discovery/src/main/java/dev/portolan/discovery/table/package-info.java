@@ -1,6 +1,4 @@
-/**
- * A memory-efficient, copy-on-write hash table for many small binary records.
- */
+/** A memory-efficient, copy-on-write hash table for many small binary records. */
 @NullMarked
 package dev.portolan.discovery.table;
 

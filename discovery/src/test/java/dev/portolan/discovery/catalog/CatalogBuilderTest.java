@@ -1,18 +1,17 @@
 package dev.portolan.discovery.catalog;
 
-import dev.portolan.discovery.service.ImportType;
-import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.service.ServiceExporter;
-import dev.portolan.discovery.service.ServiceAnswer;
-import dev.portolan.discovery.routing.RoutingPreference;
-import dev.portolan.discovery.client.ClientLocation;
-import dev.portolan.discovery.routing.ExporterSelector;
-import dev.portolan.discovery.service.ServiceName;
-import dev.portolan.discovery.member.SlowStart;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.member.SlowStart;
+import dev.portolan.discovery.routing.ExporterSelector;
+import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.discovery.service.ImportType;
+import dev.portolan.discovery.service.ImportedService;
+import dev.portolan.discovery.service.ServiceAnswer;
+import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
@@ -57,12 +56,15 @@ class CatalogBuilderTest {
                 ResourceType.MEMBER_CLUSTERS,
                 memberJson("sin", "True", Instant.parse("9000-01-01T00:00:00Z")));
         assertThat(shares(recoveredAt)).containsExactly(1, SlowStart.FULL_SHARE);
-        assertThat(shares(recoveredAt.plusSeconds(90))).containsExactly(SlowStart.FULL_SHARE, SlowStart.FULL_SHARE);
+        assertThat(shares(recoveredAt.plusSeconds(90)))
+                .containsExactly(SlowStart.FULL_SHARE, SlowStart.FULL_SHARE);
     }
 
     @Test
     void aServiceNeedsAnExportAndAMemberThatHasIt() {
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         assertThat(build().find(CART)).isEmpty();
 
         put(ResourceType.SERVICE_EXPORTS, exportJson());
@@ -75,8 +77,12 @@ class CatalogBuilderTest {
     @Test
     void aMemberThatOnlyImportsIsNoExporter() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"importIps\":[\"10.41.0.7\"]"));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("fra", "\"importIps\":[\"10.41.0.7\"]"));
 
         ImportedService cart = build().find(CART).orElseThrow();
 
@@ -113,7 +119,9 @@ class CatalogBuilderTest {
     @Test
     void exporterReadinessFollowsItsMember() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
         assertThat(build().find(CART).orElseThrow().exporters().getFirst().availability().ready())
                 .isTrue();
@@ -131,8 +139,12 @@ class CatalogBuilderTest {
     @Test
     void removingAReportRemovesItsExporter() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
 
         builder.remove(key(ResourceType.MEMBER_SERVICES, "cart.fra"), new Revision(++revision));
 
@@ -144,10 +156,14 @@ class CatalogBuilderTest {
     @Test
     void malformedObjectKeepsThePreviousVersion() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
 
-        assertThatThrownBy(
-                        () -> put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"endpoints\":7")))
+        assertThatThrownBy(() ->
+                        put(
+                                ResourceType.MEMBER_SERVICES,
+                                memberServiceJson("fra", "\"endpoints\":7")))
                 .isInstanceOf(DocumentException.class);
 
         assertThat(build().find(CART).orElseThrow().exporters()).hasSize(1);
@@ -158,7 +174,8 @@ class CatalogBuilderTest {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(
                 ResourceType.MEMBER_SERVICES,
-                memberServiceJson("fra", "\"importIps\":[\"10.41.0.7\"],\"clusterIps\":[\"10.41.0.9\"]"));
+                memberServiceJson(
+                        "fra", "\"importIps\":[\"10.41.0.7\"],\"clusterIps\":[\"10.41.0.9\"]"));
         ServiceCatalog before = build();
 
         builder.remove(key(ResourceType.SERVICE_EXPORTS, "cart"), new Revision(++revision));
@@ -176,7 +193,9 @@ class CatalogBuilderTest {
                 memberServiceJson(
                         "fra",
                         "\"clusterIps\":[\"10.41.0.9\"],\"exportedAt\":\"2026-01-01T00:00:00Z\""));
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
 
         assertThat(build().find(CART).orElseThrow().exporters())
                 .extracting(ServiceExporter::cluster)
@@ -191,7 +210,8 @@ class CatalogBuilderTest {
         String exported = "\"exportedAt\":\"2026-01-0%dT00:00:00Z\"";
         put(
                 ResourceType.MEMBER_SERVICES,
-                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]," + exported.formatted(2)));
+                memberServiceJson(
+                        "fra", "\"clusterIps\":[\"10.41.0.9\"]," + exported.formatted(2)));
         put(
                 ResourceType.MEMBER_SERVICES,
                 memberServiceJson("dub", "\"headless\":true," + exported.formatted(1)));
@@ -217,11 +237,14 @@ class CatalogBuilderTest {
 
         assertThat(shares(recoveredAt)).containsExactly(1, SlowStart.FULL_SHARE);
         assertThat(slowStartBuilder.nextRebuildAt()).contains(recoveredAt.plusSeconds(10));
-        assertThat(shares(recoveredAt.plusSeconds(9))).as("before the first step ends").containsExactly(1, SlowStart.FULL_SHARE);
+        assertThat(shares(recoveredAt.plusSeconds(9)))
+                .as("before the first step ends")
+                .containsExactly(1, SlowStart.FULL_SHARE);
         assertThat(shares(recoveredAt.plusSeconds(10))).containsExactly(2, SlowStart.FULL_SHARE);
         assertThat(shares(recoveredAt.plusSeconds(55))).containsExactly(6, SlowStart.FULL_SHARE);
         assertThat(slowStartBuilder.nextRebuildAt()).contains(recoveredAt.plusSeconds(60));
-        assertThat(shares(recoveredAt.plusSeconds(90))).containsExactly(SlowStart.FULL_SHARE, SlowStart.FULL_SHARE);
+        assertThat(shares(recoveredAt.plusSeconds(90)))
+                .containsExactly(SlowStart.FULL_SHARE, SlowStart.FULL_SHARE);
         assertThat(slowStartBuilder.nextRebuildAt()).isEmpty();
     }
 
@@ -237,7 +260,9 @@ class CatalogBuilderTest {
 
         ServiceCatalog catalog = build();
 
-        assertThat(catalog.candidates(catalog.find(CART).orElseThrow(), IN_FRA, RoutingPreference.ANY))
+        assertThat(
+                        catalog.candidates(
+                                catalog.find(CART).orElseThrow(), IN_FRA, RoutingPreference.ANY))
                 .extracting(ExporterSelector.Candidate::tier)
                 .containsExactly(ExporterSelector.HealthTier.UNREACHABLE);
     }
@@ -259,9 +284,7 @@ class CatalogBuilderTest {
                 "\"clusterIps\":[\"10.41.0.9\"],\"endpoints\":[{\"address\":\"10.1.0.1\",\"ready\":true}]");
     }
 
-    /**
- * Applies the changes in random order, then replays them.
- */
+    /** Applies the changes in random order, then replays them. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void olderChangeNeverOverwritesANewerOne(long seed) {
@@ -282,9 +305,12 @@ class CatalogBuilderTest {
                 expected.put(cluster, List.of(address));
                 Document content =
                         Document.parse(
-                                memberServiceJson(cluster, "\"gatewayAddresses\":[\"" + address + "\"]"));
+                                memberServiceJson(
+                                        cluster, "\"gatewayAddresses\":[\"" + address + "\"]"));
                 ResourceKey key = key(ResourceType.MEMBER_SERVICES, content.name());
-                changes.add(() -> builder.put(new StoredObject(key, changeRevision, changeRevision, content)));
+                changes.add(() ->
+                        builder.put(
+                                new StoredObject(key, changeRevision, changeRevision, content)));
             }
         }
         Collections.shuffle(changes, random);
@@ -310,15 +336,23 @@ class CatalogBuilderTest {
     void reverseLookupFollowsEndpointChanges() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         String endpoints = "\"headless\":true,\"endpoints\":[{\"address\":\"%s\",\"ready\":%s}]";
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", endpoints.formatted("10.1.0.1", true)));
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", endpoints.formatted("10.1.0.1", true)));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("fra", endpoints.formatted("10.1.0.1", true)));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("dub", endpoints.formatted("10.1.0.1", true)));
         assertThat(reverseLookupMembers("10.1.0.1")).containsExactly("dub", "fra");
 
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", endpoints.formatted("2001:DB8::1", true)));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("fra", endpoints.formatted("2001:DB8::1", true)));
         assertThat(reverseLookupMembers("10.1.0.1")).containsExactly("dub");
         assertThat(reverseLookupMembers("2001:db8:0::1")).containsExactly("fra");
 
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", endpoints.formatted("10.1.0.1", false)));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("dub", endpoints.formatted("10.1.0.1", false)));
         assertThat(reverseLookupMembers("10.1.0.1")).isEmpty();
 
         builder.remove(key(ResourceType.SERVICE_EXPORTS, "cart"), new Revision(++revision));
@@ -329,13 +363,17 @@ class CatalogBuilderTest {
     void changingOneServiceDoesNotInvalidateOthers() {
         ServiceName ads = ServiceName.of("boutique", "ads");
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(
+                ResourceType.MEMBER_SERVICES,
+                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         ServiceCatalog before = build();
         put(ResourceType.SERVICE_EXPORTS, exportJson().replace("cart", "ads"));
         ServiceCatalog after = build();
 
         assertThat(after.isCacheCompatibleWith(before)).isTrue();
-        assertThat(after.lastChangeRevision(CART)).isEqualTo(before.lastChangeRevision(CART)).isPositive();
+        assertThat(after.lastChangeRevision(CART))
+                .isEqualTo(before.lastChangeRevision(CART))
+                .isPositive();
         assertThat(after.lastChangeRevision(ads)).isNotEqualTo(before.lastChangeRevision(ads));
 
         put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
@@ -366,7 +404,8 @@ class CatalogBuilderTest {
 
     private List<String> reverseLookupMembers(String address) {
         return build()
-                .reverseLookup(InetAddress.ofLiteral(address).getAddress(), ClientLocation.anywhere())
+                .reverseLookup(
+                        InetAddress.ofLiteral(address).getAddress(), ClientLocation.anywhere())
                 .stream()
                 .map(ptrTarget -> ptrTarget.member().value())
                 .toList();

@@ -1,20 +1,19 @@
 package dev.portolan.discovery.catalog;
 
-import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.service.ServiceAnswer;
-import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.service.ServiceFixture;
-import dev.portolan.discovery.member.NetworkPaths;
-import dev.portolan.discovery.client.ClientLocation;
-import dev.portolan.discovery.service.ServiceName;
-import dev.portolan.discovery.service.ClusterEndpoint;
-import dev.portolan.discovery.member.SlowStart;
-
 import static dev.portolan.discovery.service.ServiceFixture.aHeadlessService;
 import static dev.portolan.discovery.service.ServiceFixture.aService;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.client.ClientNetworks;
+import dev.portolan.discovery.member.NetworkPaths;
+import dev.portolan.discovery.member.SlowStart;
+import dev.portolan.discovery.service.ClusterEndpoint;
+import dev.portolan.discovery.service.ImportedService;
+import dev.portolan.discovery.service.ServiceAnswer;
+import dev.portolan.discovery.service.ServiceFixture;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Namespace;

@@ -15,14 +15,21 @@ class MemberAvailabilityTest {
     @ParameterizedTest
     @CsvSource({"True, true", "Unknown, false", "False, false"})
     void unreachableMemberTakesTrafficWhileItsPodsServe(String serving, boolean takesTraffic) {
-        MemberCluster member = aCluster("fra").notReadySince(TRANSITION_TIME).withServingCondition(serving, TRANSITION_TIME).build();
+        MemberCluster member =
+                aCluster("fra")
+                        .notReadySince(TRANSITION_TIME)
+                        .withServingCondition(serving, TRANSITION_TIME)
+                        .build();
         assertThat(MemberAvailability.of(member).ready()).isEqualTo(takesTraffic);
     }
 
     @Test
     void theEndOfAnApiOutageCausesNoSlowStart() {
         MemberCluster member =
-                aCluster("fra").readySince(TRANSITION_TIME.plusSeconds(900)).withServingCondition("True", TRANSITION_TIME).build();
+                aCluster("fra")
+                        .readySince(TRANSITION_TIME.plusSeconds(900))
+                        .withServingCondition("True", TRANSITION_TIME)
+                        .build();
         assertThat(MemberAvailability.of(member).servingSince()).contains(TRANSITION_TIME);
     }
 }

@@ -17,8 +17,9 @@ class SlowStartTest {
     private static final SlowStart SLOW = new SlowStart(Duration.ofSeconds(30));
 
     /**
- * The member starts at second 100. Columns: the other member's start (empty for long ago), the current second, the expected share.
- */
+     * The member starts at second 100. Columns: the other member's start (empty for long ago), the
+     * current second, the expected share.
+     */
     @ParameterizedTest
     @CsvSource({
         ",       100,     1",

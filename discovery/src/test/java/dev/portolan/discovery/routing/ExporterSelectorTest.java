@@ -1,16 +1,15 @@
 package dev.portolan.discovery.routing;
 
-import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.member.NetworkPaths;
-import dev.portolan.discovery.member.MemberAvailability;
-
 import static dev.portolan.discovery.service.ServiceFixture.aService;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.member.NetworkPaths;
 import dev.portolan.discovery.routing.ExporterSelector.Candidate;
 import dev.portolan.discovery.routing.ExporterSelector.HealthTier;
+import dev.portolan.discovery.service.ImportedService;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 
@@ -37,9 +36,7 @@ class ExporterSelectorTest {
 
     private static final NetworkPaths ALL_REACHABLE = NetworkPaths.allReachable(LATENCY);
 
-    /**
- * {@code fra} is unreachable from {@code dub}.
- */
+    /** {@code fra} is unreachable from {@code dub}. */
     private static final NetworkPaths PARTITIONED =
             new NetworkPaths(
                     LATENCY,
@@ -143,7 +140,8 @@ class ExporterSelectorTest {
                         .exportedBy("tyo", new MemberAvailability(true, false, 75), "127.20.3.10")
                         .build();
 
-        List<Candidate> order = order(service, FROM_DUB, ALL_REACHABLE, new RoutingPreference(80, 0));
+        List<Candidate> order =
+                order(service, FROM_DUB, ALL_REACHABLE, new RoutingPreference(80, 0));
         assertThat(order)
                 .extracting(Candidate::reason)
                 .containsExactly(
@@ -236,7 +234,10 @@ class ExporterSelectorTest {
                     .extracting(candidate -> candidate.cluster().value())
                     .isEqualTo(slot < 3 ? List.of("fra", "tyo") : List.of("tyo"));
         }
-        assertThat(order(service, FROM_DUB, ALL_REACHABLE, new RoutingPreference(101, 9)).getLast().reason())
+        assertThat(
+                        order(service, FROM_DUB, ALL_REACHABLE, new RoutingPreference(101, 9))
+                                .getLast()
+                                .reason())
                 .isEqualTo("left out: in slow start, included in 3 of 10 answers, 25 ms away");
     }
 

@@ -2,7 +2,6 @@ package dev.portolan.discovery.service;
 
 import dev.portolan.discovery.member.MemberAvailability;
 import dev.portolan.discovery.member.SlowStart;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
@@ -13,9 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * A test builder for a multi-cluster service in the namespace {@code boutique}.
- */
+/** A test builder for a multi-cluster service in the namespace {@code boutique}. */
 public final class ServiceFixture {
     static final ServicePort HTTP = new ServicePort("http", "TCP", 80);
 
@@ -39,18 +36,22 @@ public final class ServiceFixture {
     }
 
     /**
- * Adds an exporter with {@code ready} of {@code total} endpoints ready. An empty {@code gateway} means none.
- */
+     * Adds an exporter with {@code ready} of {@code total} endpoints ready. An empty {@code
+     * gateway} means none.
+     */
     public ServiceFixture exportedBy(
             String cluster, boolean memberReady, int ready, int total, String gateway) {
         return exportedBy(
-                cluster, memberReady ? MemberAvailability.READY : MemberAvailability.LOST, ready, total, gateway);
+                cluster,
+                memberReady ? MemberAvailability.READY : MemberAvailability.LOST,
+                ready,
+                total,
+                gateway);
     }
 
-    /**
- * Adds an exporter with one ready endpoint.
- */
-    public ServiceFixture exportedBy(String cluster, MemberAvailability availability, String gateway) {
+    /** Adds an exporter with one ready endpoint. */
+    public ServiceFixture exportedBy(
+            String cluster, MemberAvailability availability, String gateway) {
         return exportedBy(cluster, availability, 1, 1, gateway);
     }
 
@@ -72,16 +73,12 @@ public final class ServiceFixture {
         return this;
     }
 
-    /**
- * Puts the most recently added exporter in slow start.
- */
+    /** Puts the most recently added exporter in slow start. */
     public ServiceFixture inSlowStart(int shareTenths) {
         return updateLastExporter(shareTenths, false);
     }
 
-    /**
- * Drains the service in the most recently added exporter.
- */
+    /** Drains the service in the most recently added exporter. */
     public ServiceFixture drained() {
         return updateLastExporter(SlowStart.FULL_SHARE, true);
     }

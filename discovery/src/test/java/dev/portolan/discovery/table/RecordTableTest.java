@@ -34,8 +34,9 @@ class RecordTableTest {
     }
 
     /**
- * Applies random operations to the table and to a HashMap, and compares periodic snapshots at the end.
- */
+     * Applies random operations to the table and to a HashMap, and compares periodic snapshots at
+     * the end.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void behavesLikeAMapAndKeepsSnapshotsUnchanged(long seed) {
@@ -97,7 +98,9 @@ class RecordTableTest {
         head.putVarLong(1);
         head.putVarLong(1);
         var parts =
-                List.of(head.toBytes(), RecordPage.append(RecordPage.EMPTY, RecordTable.hash(key, 0), key))
+                List.of(
+                                head.toBytes(),
+                                RecordPage.append(RecordPage.EMPTY, RecordTable.hash(key, 0), key))
                         .iterator();
         assertThat(RecordTable.read(parts::next).find(key)).isNotNull();
     }

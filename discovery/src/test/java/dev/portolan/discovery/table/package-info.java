@@ -1,6 +1,4 @@
-/**
- * Tests of the record table against a reference map.
- */
+/** Tests of the record table against a reference map. */
 @NullMarked
 package dev.portolan.discovery.table;
 

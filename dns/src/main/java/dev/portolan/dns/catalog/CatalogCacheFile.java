@@ -32,9 +32,12 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * An on-disk copy of the latest service catalog, so that a name server can start while the control cluster is unreachable. A background thread replaces the file atomically, at most once per {@link #WRITE_INTERVAL}.
- * 
- * <p>The file consists of a magic string, length-prefixed chunks, the terminator -1 and a CRC-32C. The modification time records when the content was last confirmed to be up to date.
+ * An on-disk copy of the latest service catalog, so that a name server can start while the control
+ * cluster is unreachable. A background thread replaces the file atomically, at most once per {@link
+ * #WRITE_INTERVAL}.
+ *
+ * <p>The file consists of a magic string, length-prefixed chunks, the terminator -1 and a CRC-32C.
+ * The modification time records when the content was last confirmed to be up to date.
  */
 public final class CatalogCacheFile implements AutoCloseable {
     static final Duration WRITE_INTERVAL = Duration.ofSeconds(10);
@@ -47,22 +50,19 @@ public final class CatalogCacheFile implements AutoCloseable {
     private final Path file;
     private final Semaphore changed = new Semaphore(0);
     private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread writerThread = Thread.ofVirtual().name("dns-catalog-file").unstarted(this::run);
+    private final Thread writerThread =
+            Thread.ofVirtual().name("dns-catalog-file").unstarted(this::run);
     private volatile @Nullable ServiceCatalog latest;
     private volatile @Nullable ServiceCatalog written;
 
-    /**
- * The {@link System#nanoTime} at which the modification time was last set.
- */
+    /** The {@link System#nanoTime} at which the modification time was last set. */
     private volatile long touchedAtNanos = System.nanoTime() - WRITE_INTERVAL.toNanos();
 
     private CatalogCacheFile(Path file) {
         this.file = file;
     }
 
-    /**
- * Starts the writer thread. The file need not exist.
- */
+    /** Starts the writer thread. The file need not exist. */
     public static CatalogCacheFile open(Path file) {
         var cacheFile = new CatalogCacheFile(file);
         cacheFile.writerThread.start();
@@ -70,8 +70,8 @@ public final class CatalogCacheFile implements AutoCloseable {
     }
 
     /**
- * Returns the stored catalog, or empty if the file is missing or corrupt. Corruption is logged.
- */
+     * Returns the stored catalog, or empty if the file is missing or corrupt. Corruption is logged.
+     */
     public Optional<ServiceCatalog> read() {
         if (!Files.exists(file)) {
             return Optional.empty();
@@ -111,9 +111,7 @@ public final class CatalogCacheFile implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the time since the content was last confirmed, or zero if that is unknown.
- */
+    /** Returns the time since the content was last confirmed, or zero if that is unknown. */
     public Duration age(Instant now) {
         try {
             Instant modifiedAt = Files.getLastModifiedTime(file).toInstant();
@@ -126,11 +124,14 @@ public final class CatalogCacheFile implements AutoCloseable {
     }
 
     /**
- * Records that the catalog last passed to {@link #scheduleWrite} is up to date, provided that it has been written. Rate-limited, so frequent calls are cheap.
- */
+     * Records that the catalog last passed to {@link #scheduleWrite} is up to date, provided that
+     * it has been written. Rate-limited, so frequent calls are cheap.
+     */
     public void confirm(Instant now) {
         long nanos = System.nanoTime();
-        if (nanos - touchedAtNanos < WRITE_INTERVAL.toNanos() || latest == null || latest != written) {
+        if (nanos - touchedAtNanos < WRITE_INTERVAL.toNanos()
+                || latest == null
+                || latest != written) {
             return;
         }
         touchedAtNanos = nanos;
@@ -141,9 +142,7 @@ public final class CatalogCacheFile implements AutoCloseable {
         }
     }
 
-    /**
- * Queues a catalog for writing, replacing any that is still queued.
- */
+    /** Queues a catalog for writing, replacing any that is still queued. */
     public void scheduleWrite(ServiceCatalog catalog) {
         latest = catalog;
         changed.release();
@@ -164,9 +163,7 @@ public final class CatalogCacheFile implements AutoCloseable {
         }
     }
 
-    /**
- * Writes the latest catalog unless it is already on disk. Failures are only logged.
- */
+    /** Writes the latest catalog unless it is already on disk. Failures are only logged. */
     private void writeLatest() {
         ServiceCatalog catalog = latest;
         if (catalog == null || catalog == written) {
@@ -197,7 +194,8 @@ public final class CatalogCacheFile implements AutoCloseable {
         try (var out =
                 new DataOutputStream(
                         new CheckedOutputStream(
-                                new BufferedOutputStream(Files.newOutputStream(target), BUFFER_BYTES),
+                                new BufferedOutputStream(
+                                        Files.newOutputStream(target), BUFFER_BYTES),
                                 checksum))) {
             out.write(MAGIC);
             CatalogCodec.write(
@@ -215,9 +213,7 @@ public final class CatalogCacheFile implements AutoCloseable {
         }
     }
 
-    /**
- * Flushes the latest catalog, waiting at most {@link #CLOSE_TIMEOUT}.
- */
+    /** Flushes the latest catalog, waiting at most {@link #CLOSE_TIMEOUT}. */
     @Override
     public void close() {
         closing.countDown();

@@ -27,15 +27,16 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * A list-and-watch cache of the service catalog, like a Kubernetes informer.
- * 
- * <p>Changes are published within {@link #DEBOUNCE}, and so is each step of a member cluster's slow start. When the watch ends, the informer lists again and serves the last catalog in the meantime. An older revision never replaces a newer one.
- * 
- * <p>Three threads are involved: the store's watch thread applies events, one virtual thread publishes, and another checks every second that the state is still up to date.
+ *
+ * <p>Changes are published within {@link #DEBOUNCE}, and so is each step of a member cluster's slow
+ * start. When the watch ends, the informer lists again and serves the last catalog in the meantime.
+ * An older revision never replaces a newer one.
+ *
+ * <p>Three threads are involved: the store's watch thread applies events, one virtual thread
+ * publishes, and another checks every second that the state is still up to date.
  */
 public final class CatalogInformer implements CatalogSource, AutoCloseable {
-    /**
- * The window in which changes are batched into one new catalog.
- */
+    /** The window in which changes are batched into one new catalog. */
     static final Duration DEBOUNCE = Duration.ofMillis(10);
 
     private static final Logger log = LoggerFactory.getLogger(CatalogInformer.class);
@@ -49,9 +50,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
     private final InstantSource clock;
     private final Semaphore changed = new Semaphore(0);
 
-    /**
- * Released after each full list, so that the confirmation thread runs immediately.
- */
+    /** Released after each full list, so that the confirmation thread runs immediately. */
     private final Semaphore listCompleted = new Semaphore(0);
 
     private final Thread publishThread;
@@ -61,9 +60,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
     private volatile boolean closed;
     private volatile boolean stale;
 
-    /**
- * The {@link System#nanoTime} at which the catalog was last confirmed to be up to date.
- */
+    /** The {@link System#nanoTime} at which the catalog was last confirmed to be up to date. */
     private volatile long confirmedAtNanos = System.nanoTime();
 
     private CatalogInformer(CatalogListWatcher source, SlowStart slowStart, InstantSource clock) {
@@ -75,16 +72,15 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
         this.publishThread = Thread.ofVirtual().name("dns-catalog-feed").unstarted(this::run);
     }
 
-    /**
- * Starts watching a store in the background, with slow start disabled.
- */
+    /** Starts watching a store in the background, with slow start disabled. */
     public static CatalogInformer start(ResourceStore store) {
         return start(CatalogListWatcher.forStore(store), SlowStart.NONE, () -> Instant.EPOCH);
     }
 
     /**
- * Starts watching a source in the background. If the source has a cache file, {@link #current()} blocks until that file is loaded.
- */
+     * Starts watching a source in the background. If the source has a cache file, {@link
+     * #current()} blocks until that file is loaded.
+     */
     public static CatalogInformer start(
             CatalogListWatcher source, SlowStart slowStart, InstantSource clock) {
         var informer = new CatalogInformer(source, slowStart, clock);
@@ -152,7 +148,9 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
     private void confirmLoop() {
         try {
             while (!closed) {
-                var _ = listCompleted.tryAcquire(CONFIRM_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                var _ =
+                        listCompleted.tryAcquire(
+                                CONFIRM_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 if (current != null) {
                     confirm();
                 }
@@ -206,7 +204,10 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             }
-            backoff = revision().isAfter(previous) || backoff.isZero() ? INITIAL_BACKOFF : nextBackoff(backoff);
+            backoff =
+                    revision().isAfter(previous) || backoff.isZero()
+                            ? INITIAL_BACKOFF
+                            : nextBackoff(backoff);
             try {
                 Thread.sleep(backoff);
             } catch (InterruptedException e) {
@@ -222,7 +223,8 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
         initial.objects().forEach(session::put);
         if (revision().isAfter(initial.revision())) {
             log.warn(
-                    "event=dns.catalog.older revision={} known={} detail=\"keeping the current catalog until the source catches up\"",
+                    "event=dns.catalog.older revision={} known={} detail=\"keeping the current"
+                            + " catalog until the source catches up\"",
                     initial.revision(),
                     revision());
         }
@@ -275,9 +277,7 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
         return doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
     }
 
-    /**
- * The catalog under construction during one watch. The lock guards all fields.
- */
+    /** The catalog under construction during one watch. The lock guards all fields. */
     private final class WatchSession implements WatchListener {
         private final ReentrantLock lock = new ReentrantLock();
         private final CatalogBuilder builder = new CatalogBuilder(slowStart);
@@ -320,8 +320,9 @@ public final class CatalogInformer implements CatalogSource, AutoCloseable {
         }
 
         /**
- * Adds or updates an object. An unreadable object keeps its previous version, so that it cannot empty a zone.
- */
+         * Adds or updates an object. An unreadable object keeps its previous version, so that it
+         * cannot empty a zone.
+         */
         void put(StoredObject object) {
             applyOrSkip(object, () -> builder.put(object));
         }

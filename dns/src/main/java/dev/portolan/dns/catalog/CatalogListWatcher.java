@@ -17,18 +17,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lists and watches the objects from which the service catalog is built, either in this node's store or in a remote control cluster. One thread lists and watches.
+ * Lists and watches the objects from which the service catalog is built, either in this node's
+ * store or in a remote control cluster. One thread lists and watches.
  */
 public interface CatalogListWatcher {
     /**
- * Lists all objects at a single revision.
- * @throws StoreException if the objects cannot be read now
- */
+     * Lists all objects at a single revision.
+     *
+     * @throws StoreException if the objects cannot be read now
+     */
     Listing list() throws InterruptedException;
 
     /**
- * Returns the file to serve from while the source is unreachable, or empty if none is needed.
- */
+     * Returns the file to serve from while the source is unreachable, or empty if none is needed.
+     */
     default Optional<CatalogCacheFile> cacheFile() {
         return Optional.empty();
     }
@@ -41,19 +43,19 @@ public interface CatalogListWatcher {
     }
 
     /**
- * Watches for changes after the most recent listing, until the subscription is closed.
- * @throws StoreException if the revision of that listing has expired
- */
+     * Watches for changes after the most recent listing, until the subscription is closed.
+     *
+     * @throws StoreException if the revision of that listing has expired
+     */
     ResourceStore.Subscription watch(WatchListener listener);
 
     /**
- * Returns true if a quorum, or a node that is backed by one, is reachable. A separate thread calls this periodically, and the call may block for several seconds.
- */
+     * Returns true if a quorum, or a node that is backed by one, is reachable. A separate thread
+     * calls this periodically, and the call may block for several seconds.
+     */
     boolean isConfirmed();
 
-    /**
- * Returns an implementation that reads this node's copy of a store.
- */
+    /** Returns an implementation that reads this node's copy of a store. */
     static CatalogListWatcher forStore(ResourceStore store) {
         return new CatalogListWatcher() {
             private Revision listedRevision = Revision.ZERO;
@@ -81,14 +83,19 @@ public interface CatalogListWatcher {
             @Override
             public ResourceStore.Subscription watch(WatchListener listener) {
                 return store.watch(
-                        CatalogBuilder.TYPES, Namespace.NONE, listedRevision, new BatchingListener(listener));
+                        CatalogBuilder.TYPES,
+                        Namespace.NONE,
+                        listedRevision,
+                        new BatchingListener(listener));
             }
         };
     }
 
     /**
- * A listener that delivers events immediately and then sleeps, so that later events arrive as one batch. At a thousand changes per second, waking up for each would slow the query threads more than applying the changes does.
- */
+     * A listener that delivers events immediately and then sleeps, so that later events arrive as
+     * one batch. At a thousand changes per second, waking up for each would slow the query threads
+     * more than applying the changes does.
+     */
     record BatchingListener(WatchListener listener) implements WatchListener {
         @Override
         public void onEvents(List<WatchEvent> events) {

@@ -1,5 +1,6 @@
 /**
- * Supplies the service catalog to the DNS plugins. A watch on the store keeps the catalog current, and plugins read it through one volatile reference.
+ * Supplies the service catalog to the DNS plugins. A watch on the store keeps the catalog current,
+ * and plugins read it through one volatile reference.
  */
 @NullMarked
 package dev.portolan.dns.catalog;

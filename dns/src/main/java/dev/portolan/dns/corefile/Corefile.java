@@ -14,7 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * A parsed Corefile, with imports and variables expanded. The arguments of its directives are validated later, when the plugins are set up.
+ * A parsed Corefile, with imports and variables expanded. The arguments of its directives are
+ * validated later, when the plugins are set up.
+ *
  * @param name the file name for error messages
  * @param path the source file, if any, for reloading
  */
@@ -26,15 +28,17 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
     }
 
     /**
- * Parses a file and its imports.
- * @throws CorefileException if the file is unreadable or has a syntax error
- */
+     * Parses a file and its imports.
+     *
+     * @throws CorefileException if the file is unreadable or has a syntax error
+     */
     public static Corefile read(Path path) {
         String text;
         try {
             text = Files.readString(path, StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw new CorefileException(new CorefileProblem(path.toString(), 0, "Cannot be read: " + e));
+            throw new CorefileException(
+                    new CorefileProblem(path.toString(), 0, "Cannot be read: " + e));
         }
         return new Corefile(
                 path.toString(),
@@ -43,9 +47,10 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
     }
 
     /**
- * Parses text. Imports are relative to the working directory.
- * @throws CorefileException on a syntax error
- */
+     * Parses text. Imports are relative to the working directory.
+     *
+     * @throws CorefileException on a syntax error
+     */
     public static Corefile parse(String text) {
         return new Corefile(
                 DEFAULT_NAME,
@@ -53,15 +58,16 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
                 parse(DEFAULT_NAME, text, KnownDirectives.NAMES::contains, System.getenv()));
     }
 
-    /**
- * Returns the configuration that CoreDNS uses when it has no Corefile.
- */
+    /** Returns the configuration that CoreDNS uses when it has no Corefile. */
     public static Corefile whoami() {
         return parse(".:53 {\n whoami\n log\n}\n");
     }
 
     static List<ServerBlock> parse(
-            String file, String text, Predicate<String> isKnownDirective, Map<String, String> environment) {
+            String file,
+            String text,
+            Predicate<String> isKnownDirective,
+            Map<String, String> environment) {
         return new CorefileParser(
                         file,
                         CorefileLexer.lex(file, text),
@@ -72,14 +78,15 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
     }
 
     /**
- * Returns the SHA-512 digest of the expanded tokens. Comments and whitespace do not affect it.
- */
+     * Returns the SHA-512 digest of the expanded tokens. Comments and whitespace do not affect it.
+     */
     public String digest() {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-512");
             for (ServerBlock block : blocks) {
                 updateDigest(digest, block.keys());
-                new TreeMap<>(block.directives()).forEach((name, tokens) -> updateDigest(digest, tokens));
+                new TreeMap<>(block.directives())
+                        .forEach((name, tokens) -> updateDigest(digest, tokens));
             }
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {

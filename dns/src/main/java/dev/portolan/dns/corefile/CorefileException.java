@@ -3,9 +3,7 @@ package dev.portolan.dns.corefile;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * Thrown if a Corefile is invalid. Lists all errors that were found.
- */
+/** Thrown if a Corefile is invalid. Lists all errors that were found. */
 public final class CorefileException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient List<CorefileProblem> problems;
@@ -19,9 +17,7 @@ public final class CorefileException extends RuntimeException {
         this(List.of(problem));
     }
 
-    /**
- * Returns the errors; there is at least one.
- */
+    /** Returns the errors; there is at least one. */
     public List<CorefileProblem> problems() {
         return problems;
     }

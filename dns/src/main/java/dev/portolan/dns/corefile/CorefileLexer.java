@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The Corefile tokenizer, compatible with CoreDNS. A quote is special only at the start of a token, and the only escape is {@code \"}. {@code #} starts a comment anywhere, but a comment inside a token ends at the next whitespace.
+ * The Corefile tokenizer, compatible with CoreDNS. A quote is special only at the start of a token,
+ * and the only escape is {@code \"}. {@code #} starts a comment anywhere, but a comment inside a
+ * token ends at the next whitespace.
  */
 final class CorefileLexer {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -31,9 +33,7 @@ final class CorefileLexer {
         return lexer.tokens;
     }
 
-    /**
- * Advances to the start of the next token. Returns false at the end of the text.
- */
+    /** Advances to the start of the next token. Returns false at the end of the text. */
     private boolean skipToToken() {
         boolean inComment = false;
         for (; position < text.length(); position++) {
@@ -76,9 +76,7 @@ final class CorefileLexer {
         tokens.add(new CorefileToken(file, startLine, word.toString()));
     }
 
-    /**
- * Reads a quoted token. An unclosed quote extends to the end of the text.
- */
+    /** Reads a quoted token. An unclosed quote extends to the end of the text. */
     private void readQuoted() {
         var word = new StringBuilder();
         int startLine = line;
@@ -105,9 +103,7 @@ final class CorefileLexer {
         }
     }
 
-    /**
- * Returns true for Unicode whitespace.
- */
+    /** Returns true for Unicode whitespace. */
     private static boolean isSpace(char c) {
         return (c >= '\t' && c <= '\r') || c == '\u0085' || Character.isSpaceChar(c);
     }

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The parser that groups Corefile tokens into server blocks. Bug-compatible with CoreDNS, including its error messages; see the conformance tests. Stops at the first error, because later ones would be unreliable.
+ * The parser that groups Corefile tokens into server blocks. Bug-compatible with CoreDNS, including
+ * its error messages; see the conformance tests. Stops at the first error, because later ones would
+ * be unreliable.
  */
 final class CorefileParser {
-    /**
- * The limit on imports per Corefile, counted separately for snippets and files.
- */
+    /** The limit on imports per Corefile, counted separately for snippets and files. */
     private static final int MAX_IMPORTS = 10_000;
 
     private final String file;
@@ -41,9 +41,10 @@ final class CorefileParser {
     }
 
     /**
- * Parses all server blocks.
- * @throws CorefileException at the first syntax error
- */
+     * Parses all server blocks.
+     *
+     * @throws CorefileException at the first syntax error
+     */
     List<ServerBlock> parse() {
         List<ServerBlock> blocks = new ArrayList<>();
         while (advance()) {
@@ -52,9 +53,7 @@ final class CorefileParser {
         return List.copyOf(blocks);
     }
 
-    /**
- * Reads a server block. Returns empty if it was a snippet definition.
- */
+    /** Reads a server block. Returns empty if it was a snippet definition. */
     private Optional<ServerBlock> readBlock() {
         List<CorefileToken> keys = new ArrayList<>();
         Map<String, List<CorefileToken>> directives = new LinkedHashMap<>();
@@ -70,8 +69,9 @@ final class CorefileParser {
     }
 
     /**
- * Reads keys up to the opening brace or the end of the line. Returns false at the end of the input.
- */
+     * Reads keys up to the opening brace or the end of the line. Returns false at the end of the
+     * input.
+     */
     private boolean readKeys(List<CorefileToken> keys) {
         boolean expectAnother = false;
         while (true) {
@@ -85,7 +85,8 @@ final class CorefileParser {
             }
             if (word.equals("{")) {
                 if (expectAnother) {
-                    throw parseError("Expected another address but had '{' - check for extra comma");
+                    throw parseError(
+                            "Expected another address but had '{' - check for extra comma");
                 }
                 return true;
             }
@@ -156,9 +157,7 @@ final class CorefileParser {
         return false;
     }
 
-    /**
- * Reads the directives of a block. A block without braces extends to the end of the file.
- */
+    /** Reads the directives of a block. A block without braces extends to the end of the file. */
     private void readContents(Map<String, List<CorefileToken>> directives) {
         boolean hasBraces = text().equals("{");
         if (!hasBraces) {
@@ -186,7 +185,8 @@ final class CorefileParser {
         if (!isKnownDirective.test(name)) {
             throw parseError("Unknown directive '" + name + "'");
         }
-        List<CorefileToken> directiveTokens = directives.computeIfAbsent(name, key -> new ArrayList<>());
+        List<CorefileToken> directiveTokens =
+                directives.computeIfAbsent(name, key -> new ArrayList<>());
         directiveTokens.add(tokens.get(cursor));
         int depth = 0;
         while (advance()) {
@@ -215,9 +215,7 @@ final class CorefileParser {
         }
     }
 
-    /**
- * Replaces the import with the imported tokens, and moves the cursor to the first of them.
- */
+    /** Replaces the import with the imported tokens, and moves the cursor to the first of them. */
     private void expandImport() {
         if (!advanceOnLine()) {
             throw wrongArguments();
@@ -323,6 +321,7 @@ final class CorefileParser {
 
     private CorefileException parseError(String message) {
         return new CorefileException(
-                new CorefileProblem(currentFile(), currentLine(), "Error during parsing: " + message));
+                new CorefileProblem(
+                        currentFile(), currentLine(), "Error during parsing: " + message));
     }
 }

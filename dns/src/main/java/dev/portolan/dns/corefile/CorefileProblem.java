@@ -1,12 +1,11 @@
 package dev.portolan.dns.corefile;
 
 /**
- * An error at a line of a Corefile. Prints in CoreDNS's format: {@code Corefile:3 - Error during parsing: …}.
+ * An error at a line of a Corefile. Prints in CoreDNS's format: {@code Corefile:3 - Error during
+ * parsing: …}.
  */
 public record CorefileProblem(String file, int line, String message) {
-    /**
- * Creates a parse error at the position of a token.
- */
+    /** Creates a parse error at the position of a token. */
     public static CorefileProblem at(CorefileToken token, String message) {
         return new CorefileProblem(token.file(), token.line(), "Error during parsing: " + message);
     }

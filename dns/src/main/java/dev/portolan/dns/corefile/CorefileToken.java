@@ -2,6 +2,7 @@ package dev.portolan.dns.corefile;
 
 /**
  * A Corefile token and its source position.
+ *
  * @param file the file name for error messages
  * @param line the 1-based line on which the token starts
  */
@@ -11,15 +12,14 @@ public record CorefileToken(String file, int line, String text) {
     }
 
     /**
- * Returns true if this token starts after the last line of {@code previous}, or in another file.
- */
+     * Returns true if this token starts after the last line of {@code previous}, or in another
+     * file.
+     */
     boolean startsLineAfter(CorefileToken previous) {
         return !previous.file.equals(file) || previous.lastLine() < line;
     }
 
-    /**
- * Returns true if this token starts on the last line of {@code previous}.
- */
+    /** Returns true if this token starts on the last line of {@code previous}. */
     boolean continuesLineOf(CorefileToken previous) {
         return previous.file.equals(file) && previous.lastLine() == line;
     }

@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * A Corefile directive, or a line inside its block: a name, arguments and an optional nested block.
+ *
  * @param block the lines between the braces; empty if there are none
  */
 public record Directive(CorefileToken name, List<CorefileToken> args, List<Directive> block) {
@@ -12,47 +13,37 @@ public record Directive(CorefileToken name, List<CorefileToken> args, List<Direc
         block = List.copyOf(block);
     }
 
-    /**
- * Returns the arguments as strings.
- */
+    /** Returns the arguments as strings. */
     public List<String> argValues() {
         return args.stream().map(CorefileToken::text).toList();
     }
 
-    /**
- * Returns the name as a string.
- */
+    /** Returns the name as a string. */
     public String keyword() {
         return name.text();
     }
 
-    /**
- * Returns an exception with CoreDNS's message for a wrong number of arguments.
- */
+    /** Returns an exception with CoreDNS's message for a wrong number of arguments. */
     public CorefileException wrongArguments() {
         CorefileToken last = args.isEmpty() ? name : args.getLast();
-        return error(
-                "Wrong argument count or unexpected line ending after '" + last.text() + "'");
+        return error("Wrong argument count or unexpected line ending after '" + last.text() + "'");
     }
 
-    /**
- * Returns an exception for a property that this directive does not support.
- */
+    /** Returns an exception for a property that this directive does not support. */
     public CorefileException unknownProperty(Directive property) {
         return property.error("unknown property '" + property.keyword() + "'");
     }
 
-/**
- * Returns an exception that points to this directive's file and line.
- */
+    /** Returns an exception that points to this directive's file and line. */
     public CorefileException error(String message) {
         return new CorefileException(CorefileProblem.at(name, message));
     }
 
     /**
- * Returns the only argument.
- * @throws CorefileException unless there is exactly one
- */
+     * Returns the only argument.
+     *
+     * @throws CorefileException unless there is exactly one
+     */
     public String singleArg() {
         if (args.size() != 1) {
             throw wrongArguments();

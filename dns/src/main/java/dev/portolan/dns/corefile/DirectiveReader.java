@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An iterator that groups the tokens collected under one directive name into {@link Directive}s. The parser has already checked that braces match.
+ * An iterator that groups the tokens collected under one directive name into {@link Directive}s.
+ * The parser has already checked that braces match.
  */
 final class DirectiveReader {
     private final List<CorefileToken> tokens;

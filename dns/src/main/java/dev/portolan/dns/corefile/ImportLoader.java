@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A loader for the files that a Corefile imports, by name or by a glob with at most one {@code *} and one {@code ?}.
+ * A loader for the files that a Corefile imports, by name or by a glob with at most one {@code *}
+ * and one {@code ?}.
  */
 final class ImportLoader {
     private static final Logger log = LoggerFactory.getLogger(ImportLoader.class);
@@ -22,9 +23,7 @@ final class ImportLoader {
 
     private int count;
 
-    /**
- * Thrown if an import fails. The message is shown to the author of the Corefile.
- */
+    /** Thrown if an import fails. The message is shown to the author of the Corefile. */
     static final class ImportException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -33,17 +32,16 @@ final class ImportLoader {
         }
     }
 
-    /**
- * Returns the number of file imports so far.
- */
+    /** Returns the number of file imports so far. */
     int count() {
         return count;
     }
 
     /**
- * Returns the tokens of all matching files, ordered by file name.
- * @param importer the importing file; relative paths start at its directory
- */
+     * Returns the tokens of all matching files, ordered by file name.
+     *
+     * @param importer the importing file; relative paths start at its directory
+     */
     List<CorefileToken> load(Path importer, String importPath) throws ImportException {
         count++;
         String pattern = absolute(importer, importPath);
@@ -96,7 +94,8 @@ final class ImportLoader {
         return found;
     }
 
-    private static void addMatches(Path directory, String segment, List<Path> results) throws ImportException {
+    private static void addMatches(Path directory, String segment, List<Path> results)
+            throws ImportException {
         if (!isPattern(segment)) {
             Path path = directory.resolve(segment);
             if (Files.exists(path)) {
@@ -109,7 +108,9 @@ final class ImportLoader {
         }
         Pattern regex =
                 Pattern.compile(
-                        Pattern.quote(segment).replace("*", "\\E[^/]*\\Q").replace("?", "\\E[^/]\\Q"));
+                        Pattern.quote(segment)
+                                .replace("*", "\\E[^/]*\\Q")
+                                .replace("?", "\\E[^/]\\Q"));
         List<Path> names = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
@@ -118,7 +119,8 @@ final class ImportLoader {
                 }
             }
         } catch (IOException e) {
-            throw new ImportException("Failed to use import pattern " + segment + " in " + directory + ": " + e);
+            throw new ImportException(
+                    "Failed to use import pattern " + segment + " in " + directory + ": " + e);
         }
         names.sort(null);
         results.addAll(names);
@@ -132,7 +134,8 @@ final class ImportLoader {
             if (Files.size(file) > MAX_FILE_BYTES) {
                 throw new ImportException("Could not import " + file + ": is larger than 16 MiB");
             }
-            return CorefileLexer.lex(file.toString(), Files.readString(file, StandardCharsets.UTF_8));
+            return CorefileLexer.lex(
+                    file.toString(), Files.readString(file, StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new ImportException("Could not import " + file + ": " + e);
         }

@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The directives that the parser accepts, in the plugin order of CoreDNS 1.14.7 ({@code plugin.cfg}).
+ * The directives that the parser accepts, in the plugin order of CoreDNS 1.14.7 ({@code
+ * plugin.cfg}).
  */
 public final class KnownDirectives {
     /**
- * The names in chain order. {@code multicluster}, {@code portolan} and {@code globalname} take the position of CoreDNS's external multicluster plugin. {@code strict} precedes all plugins that it affects.
- */
+     * The names in chain order. {@code multicluster}, {@code portolan} and {@code globalname} take
+     * the position of CoreDNS's external multicluster plugin. {@code strict} precedes all plugins
+     * that it affects.
+     */
     public static final List<String> ORDER =
             List.of(
                     "strict",

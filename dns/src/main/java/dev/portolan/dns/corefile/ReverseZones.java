@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Conversions between IP networks and reverse DNS names (RFC 1035 §3.5, RFC 3596 §2.5). A prefix that does not end on a label boundary covers several zones: {@code 192.168.0.0/23} covers two.
+ * Conversions between IP networks and reverse DNS names (RFC 1035 §3.5, RFC 3596 §2.5). A prefix
+ * that does not end on a label boundary covers several zones: {@code 192.168.0.0/23} covers two.
  */
 public final class ReverseZones {
     private static final Pattern NETWORK =
@@ -20,8 +21,9 @@ public final class ReverseZones {
     private ReverseZones() {}
 
     /**
- * Returns the reverse zones of a network, or empty unless {@code text} is {@code ADDRESS/BITS} with a complete address.
- */
+     * Returns the reverse zones of a network, or empty unless {@code text} is {@code ADDRESS/BITS}
+     * with a complete address.
+     */
     public static Optional<List<DomainName>> of(String text) {
         var matcher = NETWORK.matcher(text);
         if (!matcher.matches()) {
@@ -30,28 +32,32 @@ public final class ReverseZones {
         String address = matcher.group(1);
         int prefixLength = Integer.parseInt(matcher.group(2));
         boolean isIpv4 = !address.contains(":");
-        if (prefixLength > (isIpv4 ? 32 : 128) || (isIpv4 && !address.matches("[0-9]+(\\.[0-9]+){3}"))) {
+        if (prefixLength > (isIpv4 ? 32 : 128)
+                || (isIpv4 && !address.matches("[0-9]+(\\.[0-9]+){3}"))) {
             return Optional.empty();
         }
         try {
             return Optional.of(
-                    split(InetAddress.getByName(address).getAddress(), prefixLength, isIpv4 ? 8 : 4));
+                    split(
+                            InetAddress.getByName(address).getAddress(),
+                            prefixLength,
+                            isIpv4 ? 8 : 4));
         } catch (UnknownHostException e) {
             return Optional.empty();
         }
     }
 
-    /**
- * Returns the owner name of an address's PTR records.
- */
+    /** Returns the owner name of an address's PTR records. */
     public static DomainName nameOf(byte[] address) {
         int bitsPerLabel = address.length == 4 ? 8 : 4;
-        return zone(new BigInteger(1, address), address.length * 8, address.length * 8, bitsPerLabel);
+        return zone(
+                new BigInteger(1, address), address.length * 8, address.length * 8, bitsPerLabel);
     }
 
     /**
- * Returns the address that a reverse name encodes, or empty if the name is incomplete or invalid.
- */
+     * Returns the address that a reverse name encodes, or empty if the name is incomplete or
+     * invalid.
+     */
     public static Optional<byte[]> addressOf(DomainName name) {
         boolean isIpv4 = name.isWithin(IN_ADDR_ARPA) && name.labelCount() == 6;
         boolean isIpv6 = name.isWithin(IP6_ARPA) && name.labelCount() == 34;
@@ -92,7 +98,9 @@ public final class ReverseZones {
         int addressBits = address.length * 8;
         int boundary = (prefixLength + bitsPerLabel - 1) / bitsPerLabel * bitsPerLabel;
         BigInteger first =
-                new BigInteger(1, address).shiftRight(addressBits - prefixLength).shiftLeft(addressBits - prefixLength);
+                new BigInteger(1, address)
+                        .shiftRight(addressBits - prefixLength)
+                        .shiftLeft(addressBits - prefixLength);
         List<DomainName> zones = new ArrayList<>();
         for (int i = 0; i < 1 << (boundary - prefixLength); i++) {
             BigInteger network = first.add(BigInteger.valueOf(i).shiftLeft(addressBits - boundary));
@@ -101,12 +109,14 @@ public final class ReverseZones {
         return zones;
     }
 
-    private static DomainName zone(BigInteger network, int addressBits, int prefixLength, int bitsPerLabel) {
+    private static DomainName zone(
+            BigInteger network, int addressBits, int prefixLength, int bitsPerLabel) {
         List<String> labels = new ArrayList<>();
         for (int end = prefixLength; end > 0; end -= bitsPerLabel) {
             int part = network.shiftRight(addressBits - end).intValue() & (1 << bitsPerLabel) - 1;
             labels.add(Integer.toString(part, bitsPerLabel == 8 ? 10 : 16));
         }
-        return DomainName.below(bitsPerLabel == 8 ? IN_ADDR_ARPA : IP6_ARPA, labels.toArray(String[]::new));
+        return DomainName.below(
+                bitsPerLabel == 8 ? IN_ADDR_ARPA : IP6_ARPA, labels.toArray(String[]::new));
     }
 }

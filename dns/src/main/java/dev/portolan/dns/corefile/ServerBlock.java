@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A parsed server block. The tokens of a repeated directive are concatenated. The order of different directives does not matter.
+ * A parsed server block. The tokens of a repeated directive are concatenated. The order of
+ * different directives does not matter.
+ *
  * @param keys the zones and addresses before the brace, with environment variables expanded
  * @param directives the tokens of each directive, starting with its name
  */
@@ -18,9 +20,7 @@ public record ServerBlock(List<CorefileToken> keys, Map<String, List<CorefileTok
         directives = java.util.Collections.unmodifiableMap(copy);
     }
 
-    /**
- * Returns all occurrences of a directive, in source order.
- */
+    /** Returns all occurrences of a directive, in source order. */
     public List<Directive> named(String name) {
         List<Directive> occurrences = new ArrayList<>();
         var reader = new DirectiveReader(directives.getOrDefault(name, List.of()));

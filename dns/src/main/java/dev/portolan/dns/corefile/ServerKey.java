@@ -9,7 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A parsed server block key: {@code [SCHEME://]ZONE[:PORT]}. A key in CIDR notation expands to several reverse zones if its prefix does not end on a label boundary.
+ * A parsed server block key: {@code [SCHEME://]ZONE[:PORT]}. A key in CIDR notation expands to
+ * several reverse zones if its prefix does not end on a label boundary.
+ *
  * @param zone the zone, in lower case
  * @param port the explicit port, or the transport's default
  */
@@ -22,10 +24,11 @@ public record ServerKey(String transport, DomainName zone, int port) {
     private static final int MAX_NAME_LENGTH = 255;
 
     /**
- * Parses a key into one entry per zone.
- * @param dnsPort the default port for plain DNS
- * @throws IllegalArgumentException if the key is invalid
- */
+     * Parses a key into one entry per zone.
+     *
+     * @param dnsPort the default port for plain DNS
+     * @throws IllegalArgumentException if the key is invalid
+     */
     public static List<ServerKey> parse(String key, int dnsPort) {
         Matcher scheme = SCHEME.matcher(key);
         boolean hasScheme = scheme.matches();
@@ -48,9 +51,10 @@ public record ServerKey(String transport, DomainName zone, int port) {
     }
 
     /**
- * Returns the zones of a domain name or network, ignoring any scheme and port.
- * @throws IllegalArgumentException if the text is invalid
- */
+     * Returns the zones of a domain name or network, ignoring any scheme and port.
+     *
+     * @throws IllegalArgumentException if the text is invalid
+     */
     public static List<DomainName> zonesOf(String text) {
         return parse(text, 53).stream().map(ServerKey::zone).toList();
     }
@@ -71,9 +75,7 @@ public record ServerKey(String transport, DomainName zone, int port) {
         }
     }
 
-    /**
- * Formats the key like CoreDNS: {@code dns://example.org.:53}.
- */
+    /** Formats the key like CoreDNS: {@code dns://example.org.:53}. */
     @Override
     public String toString() {
         return transport + "://" + zone + ":" + port;

@@ -21,9 +21,10 @@ public final class UpstreamAddresses {
     private UpstreamAddresses() {}
 
     /**
- * Parses an IP address with an optional port.
- * @throws IllegalArgumentException if {@code text} is invalid
- */
+     * Parses an IP address with an optional port.
+     *
+     * @throws IllegalArgumentException if {@code text} is invalid
+     */
     public static HostPort parse(String text, int defaultPort) {
         for (Pattern pattern : new Pattern[] {IPV4, IPV6, BARE_IPV6}) {
             Matcher matcher = pattern.matcher(text);

@@ -3,7 +3,8 @@ package dev.portolan.dns.corefile;
 import java.util.Map;
 
 /**
- * The expansion of the environment variables <code>{$NAME}</code> and <code>{%NAME%}</code> in a Corefile. An unset variable expands to the empty string.
+ * The expansion of the environment variables <code>{$NAME}</code> and <code>{%NAME%}</code> in a
+ * Corefile. An unset variable expands to the empty string.
  */
 final class VariableExpander {
     private final Map<String, String> environment;

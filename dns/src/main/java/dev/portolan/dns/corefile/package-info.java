@@ -1,5 +1,6 @@
 /**
- * A CoreDNS-compatible Corefile parser: tokens with source positions, server blocks and their keys, snippets, imports and environment variables. Each plugin interprets its own directive.
+ * A CoreDNS-compatible Corefile parser: tokens with source positions, server blocks and their keys,
+ * snippets, imports and environment variables. Each plugin interprets its own directive.
  */
 @NullMarked
 package dev.portolan.dns.corefile;

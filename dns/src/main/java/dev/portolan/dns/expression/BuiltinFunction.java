@@ -11,11 +11,15 @@ import java.util.function.Function;
 
 /**
  * A function of expr-lang's standard library, available in every expression.
+ *
  * @param parameters the kind of each parameter
  * @param minArguments the number of required arguments; the remaining ones are optional
  */
 record BuiltinFunction(
-        List<ValueKind> parameters, int minArguments, ValueKind result, Function<List<Object>, Object> body) {
+        List<ValueKind> parameters,
+        int minArguments,
+        ValueKind result,
+        Function<List<Object>, Object> body) {
     private static final String WHITE_SPACE = " \t\n\r\f\u000b";
 
     static final Map<String, BuiltinFunction> BY_NAME =
@@ -23,16 +27,28 @@ record BuiltinFunction(
                     entry("len", of(ValueKind.INT, BuiltinFunction::length, ValueKind.ANY)),
                     entry("int", of(ValueKind.INT, BuiltinFunction::toInt, ValueKind.ANY)),
                     entry("float", of(ValueKind.FLOAT, BuiltinFunction::toFloat, ValueKind.ANY)),
-                    entry("string", of(ValueKind.STRING, args -> GoValueFormat.format(args.getFirst()), ValueKind.ANY)),
+                    entry(
+                            "string",
+                            of(
+                                    ValueKind.STRING,
+                                    args -> GoValueFormat.format(args.getFirst()),
+                                    ValueKind.ANY)),
                     entry("lower", unaryString(text -> text.toLowerCase(Locale.ROOT))),
                     entry("upper", unaryString(text -> text.toUpperCase(Locale.ROOT))),
                     entry(
                             "trim",
-                            withOptionalArguments(ValueKind.STRING, 1, BuiltinFunction::trim, ValueKind.STRING, ValueKind.STRING)),
+                            withOptionalArguments(
+                                    ValueKind.STRING,
+                                    1,
+                                    BuiltinFunction::trim,
+                                    ValueKind.STRING,
+                                    ValueKind.STRING)),
                     entry(
                             "trimPrefix",
                             binaryString((text, affix) ->
-                                    text.startsWith(affix) ? text.substring(affix.length()) : text)),
+                                    text.startsWith(affix)
+                                            ? text.substring(affix.length())
+                                            : text)),
                     entry(
                             "trimSuffix",
                             binaryString((text, affix) ->
@@ -43,43 +59,86 @@ record BuiltinFunction(
                             "hasPrefix",
                             of(
                                     ValueKind.BOOL,
-                                    args -> stringArgument(args, 0).startsWith(stringArgument(args, 1)),
+                                    args ->
+                                            stringArgument(args, 0)
+                                                    .startsWith(stringArgument(args, 1)),
                                     ValueKind.STRING,
                                     ValueKind.STRING)),
                     entry(
                             "hasSuffix",
                             of(
                                     ValueKind.BOOL,
-                                    args -> stringArgument(args, 0).endsWith(stringArgument(args, 1)),
+                                    args ->
+                                            stringArgument(args, 0)
+                                                    .endsWith(stringArgument(args, 1)),
                                     ValueKind.STRING,
                                     ValueKind.STRING)),
                     entry(
                             "indexOf",
                             of(
                                     ValueKind.INT,
-                                    args -> (long) stringArgument(args, 0).indexOf(stringArgument(args, 1)),
+                                    args ->
+                                            (long)
+                                                    stringArgument(args, 0)
+                                                            .indexOf(stringArgument(args, 1)),
                                     ValueKind.STRING,
                                     ValueKind.STRING)),
                     entry(
                             "lastIndexOf",
                             of(
                                     ValueKind.INT,
-                                    args -> (long) stringArgument(args, 0).lastIndexOf(stringArgument(args, 1)),
+                                    args ->
+                                            (long)
+                                                    stringArgument(args, 0)
+                                                            .lastIndexOf(stringArgument(args, 1)),
                                     ValueKind.STRING,
                                     ValueKind.STRING)),
-                    entry("repeat", of(ValueKind.STRING, BuiltinFunction::repeat, ValueKind.STRING, ValueKind.INT)),
+                    entry(
+                            "repeat",
+                            of(
+                                    ValueKind.STRING,
+                                    BuiltinFunction::repeat,
+                                    ValueKind.STRING,
+                                    ValueKind.INT)),
                     entry(
                             "replace",
                             of(
                                     ValueKind.STRING,
-                                    args -> stringArgument(args, 0).replace(stringArgument(args, 1), stringArgument(args, 2)),
+                                    args ->
+                                            stringArgument(args, 0)
+                                                    .replace(
+                                                            stringArgument(args, 1),
+                                                            stringArgument(args, 2)),
                                     ValueKind.STRING,
                                     ValueKind.STRING,
                                     ValueKind.STRING)),
-                    entry("split", of(ValueKind.LIST, BuiltinFunction::split, ValueKind.STRING, ValueKind.STRING)),
-                    entry("join", withOptionalArguments(ValueKind.STRING, 1, BuiltinFunction::join, ValueKind.LIST, ValueKind.STRING)),
-                    entry("first", of(ValueKind.ANY, args -> elementOrNil(listArgument(args), 0), ValueKind.LIST)),
-                    entry("last", of(ValueKind.ANY, args -> elementOrNil(listArgument(args), -1), ValueKind.LIST)),
+                    entry(
+                            "split",
+                            of(
+                                    ValueKind.LIST,
+                                    BuiltinFunction::split,
+                                    ValueKind.STRING,
+                                    ValueKind.STRING)),
+                    entry(
+                            "join",
+                            withOptionalArguments(
+                                    ValueKind.STRING,
+                                    1,
+                                    BuiltinFunction::join,
+                                    ValueKind.LIST,
+                                    ValueKind.STRING)),
+                    entry(
+                            "first",
+                            of(
+                                    ValueKind.ANY,
+                                    args -> elementOrNil(listArgument(args), 0),
+                                    ValueKind.LIST)),
+                    entry(
+                            "last",
+                            of(
+                                    ValueKind.ANY,
+                                    args -> elementOrNil(listArgument(args), -1),
+                                    ValueKind.LIST)),
                     entry(
                             "abs",
                             of(
@@ -89,8 +148,18 @@ record BuiltinFunction(
                                                     ? InfixOperator.MINUS.apply(0L, args.getFirst())
                                                     : args.getFirst(),
                                     ValueKind.FLOAT)),
-                    entry("floor", of(ValueKind.FLOAT, args -> Math.floor(numberArgument(args, 0)), ValueKind.FLOAT)),
-                    entry("ceil", of(ValueKind.FLOAT, args -> Math.ceil(numberArgument(args, 0)), ValueKind.FLOAT)),
+                    entry(
+                            "floor",
+                            of(
+                                    ValueKind.FLOAT,
+                                    args -> Math.floor(numberArgument(args, 0)),
+                                    ValueKind.FLOAT)),
+                    entry(
+                            "ceil",
+                            of(
+                                    ValueKind.FLOAT,
+                                    args -> Math.ceil(numberArgument(args, 0)),
+                                    ValueKind.FLOAT)),
                     entry(
                             "round",
                             of(
@@ -124,7 +193,10 @@ record BuiltinFunction(
     }
 
     private static BuiltinFunction withOptionalArguments(
-            ValueKind result, int minArguments, Function<List<Object>, Object> body, ValueKind... parameters) {
+            ValueKind result,
+            int minArguments,
+            Function<List<Object>, Object> body,
+            ValueKind... parameters) {
         return new BuiltinFunction(List.of(parameters), minArguments, result, body);
     }
 
@@ -191,7 +263,8 @@ record BuiltinFunction(
         String text = stringArgument(args, 0);
         double times = numberArgument(args, 1);
         if (times < 0 || times * text.length() > 0xffff) {
-            throw new ExpressionException("repeat: the count is negative or the result exceeds 65535 characters");
+            throw new ExpressionException(
+                    "repeat: the count is negative or the result exceeds 65535 characters");
         }
         return text.repeat((int) times);
     }
@@ -244,6 +317,7 @@ record BuiltinFunction(
     }
 
     private static ExpressionException unsupportedArgument(String name, List<Object> args) {
-        return new ExpressionException(name + ": unsupported argument of type " + ValueKind.of(args.getFirst()));
+        return new ExpressionException(
+                name + ": unsupported argument of type " + ValueKind.of(args.getFirst()));
     }
 }

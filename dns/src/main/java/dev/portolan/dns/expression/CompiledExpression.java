@@ -2,6 +2,7 @@ package dev.portolan.dns.expression;
 
 /**
  * A parsed and type-checked expr-lang expression. Immutable and thread-safe.
+ *
  * @param <C> the evaluation context, such as a DNS request
  */
 public final class CompiledExpression<C> {
@@ -14,32 +15,35 @@ public final class CompiledExpression<C> {
     }
 
     /**
- * Parses and type-checks an expression.
- * @throws ExpressionException with the position of a syntax error, unknown name or type mismatch
- */
-    public static <C> CompiledExpression<C> compile(String text, ExpressionEnvironment<C> environment) {
+     * Parses and type-checks an expression.
+     *
+     * @throws ExpressionException with the position of a syntax error, unknown name or type
+     *     mismatch
+     */
+    public static <C> CompiledExpression<C> compile(
+            String text, ExpressionEnvironment<C> environment) {
         return new CompiledExpression<>(text, ExpressionParser.parse(text, environment));
     }
 
-    /**
- * Returns the static type of the result.
- */
+    /** Returns the static type of the result. */
     public ValueKind kind() {
         return root.kind();
     }
 
     /**
- * Evaluates the expression.
- * @return a value of one of the Java types listed in {@link ValueKind}
- * @throws ExpressionException if evaluation fails for this context
- */
+     * Evaluates the expression.
+     *
+     * @return a value of one of the Java types listed in {@link ValueKind}
+     * @throws ExpressionException if evaluation fails for this context
+     */
     public Object evaluate(C context) {
         return root.evaluate(new EvaluationScope<>(context, Nil.NIL, 0));
     }
 
     /**
- * Returns true if the expression evaluates to true. Other values and evaluation errors count as false.
- */
+     * Returns true if the expression evaluates to true. Other values and evaluation errors count as
+     * false.
+     */
     public boolean isTrue(C context) {
         try {
             return Boolean.TRUE.equals(evaluate(context));
@@ -48,9 +52,7 @@ public final class CompiledExpression<C> {
         }
     }
 
-    /**
- * Returns the source text.
- */
+    /** Returns the source text. */
     @Override
     public String toString() {
         return text;

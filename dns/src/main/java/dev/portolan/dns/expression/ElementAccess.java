@@ -4,17 +4,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Evaluates {@code a.b} and {@code a[i]} on the maps, lists and strings of an expression.
- */
+/** Evaluates {@code a.b} and {@code a[i]} on the maps, lists and strings of an expression. */
 final class ElementAccess {
     private ElementAccess() {}
 
     /**
- * Returns an element, or nil for a missing map key.
- * @param key a map key or an index; a negative index counts from the end
- * @throws ExpressionException if the index is out of range or the value cannot be indexed
- */
+     * Returns an element, or nil for a missing map key.
+     *
+     * @param key a map key or an index; a negative index counts from the end
+     * @throws ExpressionException if the index is out of range or the value cannot be indexed
+     */
     static Object get(Object container, Object key) {
         return switch (container) {
             case Map<?, ?> map -> Optional.<Object>ofNullable(map.get(key)).orElse(Nil.NIL);
@@ -26,7 +25,10 @@ final class ElementAccess {
             }
             default ->
                     throw new ExpressionException(
-                            "cannot index " + ValueKind.of(container) + " with " + GoValueFormat.format(key));
+                            "cannot index "
+                                    + ValueKind.of(container)
+                                    + " with "
+                                    + GoValueFormat.format(key));
         };
     }
 

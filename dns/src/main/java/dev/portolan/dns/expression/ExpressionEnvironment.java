@@ -7,35 +7,41 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The functions and variables that a plugin offers to its expressions, in addition to the built-in functions. Immutable.
+ * The functions and variables that a plugin offers to its expressions, in addition to the built-in
+ * functions. Immutable.
+ *
  * @param <C> the evaluation context
  */
 public final class ExpressionEnvironment<C> {
     private final Map<String, Signature<C>> functions;
     private final Map<String, Variable<C>> variables;
 
-    private ExpressionEnvironment(Map<String, Signature<C>> functions, Map<String, Variable<C>> variables) {
+    private ExpressionEnvironment(
+            Map<String, Signature<C>> functions, Map<String, Variable<C>> variables) {
         this.functions = Map.copyOf(functions);
         this.variables = Map.copyOf(variables);
     }
 
     /**
- * The implementation of a function.
- * @param <C> the evaluation context
- */
+     * The implementation of a function.
+     *
+     * @param <C> the evaluation context
+     */
     @FunctionalInterface
     public interface FunctionBody<C> {
         /**
- * Calls the function.
- * @param arguments the evaluated arguments, one for each declared parameter
- * @throws ExpressionException if the arguments are invalid
- */
+         * Calls the function.
+         *
+         * @param arguments the evaluated arguments, one for each declared parameter
+         * @throws ExpressionException if the arguments are invalid
+         */
         Object call(C context, List<Object> arguments);
 
         /**
- * Returns an equivalent body that may have preprocessed its constant arguments.
- * @param constants the value of each argument, or empty if it is not known at compile time
- */
+         * Returns an equivalent body that may have preprocessed its constant arguments.
+         *
+         * @param constants the value of each argument, or empty if it is not known at compile time
+         */
         default FunctionBody<C> specialize(List<Optional<Object>> constants) {
             return this;
         }
@@ -49,34 +55,29 @@ public final class ExpressionEnvironment<C> {
         return new ExpressionEnvironment<>(Map.of(), Map.of());
     }
 
-    /**
- * Returns a copy with an additional function.
- */
-    public ExpressionEnvironment<C> withFunction(String name, List<ValueKind> parameters, ValueKind result, FunctionBody<C> body) {
+    /** Returns a copy with an additional function. */
+    public ExpressionEnvironment<C> withFunction(
+            String name, List<ValueKind> parameters, ValueKind result, FunctionBody<C> body) {
         Map<String, Signature<C>> extended = new HashMap<>(functions);
         extended.put(name, new Signature<>(List.copyOf(parameters), result, body));
         return new ExpressionEnvironment<>(extended, variables);
     }
 
-    /**
- * Returns a copy with an additional function that takes no arguments.
- */
-    public ExpressionEnvironment<C> withFunction(String name, ValueKind result, Function<C, Object> value) {
+    /** Returns a copy with an additional function that takes no arguments. */
+    public ExpressionEnvironment<C> withFunction(
+            String name, ValueKind result, Function<C, Object> value) {
         return withFunction(name, List.of(), result, (context, arguments) -> value.apply(context));
     }
 
-    /**
- * Returns a copy with an additional variable.
- */
-    public ExpressionEnvironment<C> withVariable(String name, ValueKind kind, Function<C, Object> value) {
+    /** Returns a copy with an additional variable. */
+    public ExpressionEnvironment<C> withVariable(
+            String name, ValueKind kind, Function<C, Object> value) {
         Map<String, Variable<C>> extended = new HashMap<>(variables);
         extended.put(name, new Variable<>(kind, value));
         return new ExpressionEnvironment<>(functions, extended);
     }
 
-    /**
- * Returns true if a function or variable has this name.
- */
+    /** Returns true if a function or variable has this name. */
     public boolean defines(String name) {
         return functions.containsKey(name) || variables.containsKey(name);
     }

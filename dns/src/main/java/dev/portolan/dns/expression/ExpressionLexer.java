@@ -3,9 +3,7 @@ package dev.portolan.dns.expression;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Splits an expr-lang expression into tokens.
- */
+/** Splits an expr-lang expression into tokens. */
 final class ExpressionLexer {
     private static final List<String> SYMBOLS =
             List.of(
@@ -21,9 +19,7 @@ final class ExpressionLexer {
         this.text = text;
     }
 
-    /**
- * Returns the tokens of the text, followed by an {@code END} token.
- */
+    /** Returns the tokens of the text, followed by an {@code END} token. */
     static List<ExpressionToken> tokenize(String text) {
         return new ExpressionLexer(text).tokenize();
     }
@@ -33,7 +29,8 @@ final class ExpressionLexer {
             char c = text.charAt(position);
             if (Character.isWhitespace(c)) {
                 position++;
-            } else if (isDigit(c) || (c == '.' && position + 1 < text.length() && isDigit(peek()))) {
+            } else if (isDigit(c)
+                    || (c == '.' && position + 1 < text.length() && isDigit(peek()))) {
                 scanNumber();
             } else if (c == '"' || c == '\'') {
                 scanString(c);
@@ -71,17 +68,20 @@ final class ExpressionLexer {
     private void scanSymbol() {
         for (String symbol : SYMBOLS) {
             if (text.startsWith(symbol, position)) {
-                tokens.add(new ExpressionToken(ExpressionToken.Type.SYMBOL, symbol, symbol, position));
+                tokens.add(
+                        new ExpressionToken(ExpressionToken.Type.SYMBOL, symbol, symbol, position));
                 position += symbol.length();
                 return;
             }
         }
-        throw new ExpressionException("unexpected character '" + text.charAt(position) + "'", text, position);
+        throw new ExpressionException(
+                "unexpected character '" + text.charAt(position) + "'", text, position);
     }
 
     /**
- * Scans a literal such as {@code 10}, {@code 1_000}, {@code 0x1f}, {@code 0b11}, {@code 0o17} or {@code 1.5e3}.
- */
+     * Scans a literal such as {@code 10}, {@code 1_000}, {@code 0x1f}, {@code 0b11}, {@code 0o17}
+     * or {@code 1.5e3}.
+     */
     private void scanNumber() {
         int start = position;
         while (position < text.length() && isPartOfNumber(start)) {
@@ -89,15 +89,18 @@ final class ExpressionLexer {
         }
         String digits = text.substring(start, position);
         try {
-            tokens.add(new ExpressionToken(ExpressionToken.Type.NUMBER, digits, parseNumber(digits), start));
+            tokens.add(
+                    new ExpressionToken(
+                            ExpressionToken.Type.NUMBER, digits, parseNumber(digits), start));
         } catch (NumberFormatException e) {
             throw new ExpressionException("'" + digits + "' is not a number", text, start);
         }
     }
 
     /**
- * Returns true if the current character continues the number. Two dots are the range operator, and a sign counts only in an exponent.
- */
+     * Returns true if the current character continues the number. Two dots are the range operator,
+     * and a sign counts only in an exponent.
+     */
     private boolean isPartOfNumber(int start) {
         char c = text.charAt(position);
         if (c == '.') {
@@ -151,7 +154,9 @@ final class ExpressionLexer {
             throw new ExpressionException("unterminated string", text, start);
         }
         position++;
-        tokens.add(new ExpressionToken(ExpressionToken.Type.STRING, value.toString(), value.toString(), start));
+        tokens.add(
+                new ExpressionToken(
+                        ExpressionToken.Type.STRING, value.toString(), value.toString(), start));
     }
 
     private String scanEscape() {
@@ -180,7 +185,8 @@ final class ExpressionLexer {
         try {
             return Character.toString(Integer.parseInt(text.substring(start, position), 16));
         } catch (IllegalArgumentException e) {
-            throw new ExpressionException("expected " + digits + " hexadecimal digits", text, start);
+            throw new ExpressionException(
+                    "expected " + digits + " hexadecimal digits", text, start);
         }
     }
 }

@@ -4,12 +4,11 @@ import java.util.Optional;
 
 /**
  * A compiled subexpression: a static type and a closure that computes the value.
+ *
  * @param constant the value, if it is known at compile time
  */
 record ExpressionNode<C>(ValueKind kind, Evaluator<C> evaluator, Optional<Object> constant) {
-    /**
- * Computes the value of a node.
- */
+    /** Computes the value of a node. */
     @FunctionalInterface
     interface Evaluator<C> {
         Object evaluate(EvaluationScope<C> scope);
@@ -28,9 +27,10 @@ record ExpressionNode<C>(ValueKind kind, Evaluator<C> evaluator, Optional<Object
     }
 
     /**
- * Evaluates the node as a condition.
- * @throws ExpressionException if the value is not a boolean
- */
+     * Evaluates the node as a condition.
+     *
+     * @throws ExpressionException if the value is not a boolean
+     */
     boolean isTrue(EvaluationScope<C> scope) {
         if (evaluator.evaluate(scope) instanceof Boolean bool) {
             return bool;

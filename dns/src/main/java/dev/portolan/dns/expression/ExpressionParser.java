@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A precedence-climbing parser for expr-lang that type-checks an expression and compiles it to closures in one pass.
+ * A precedence-climbing parser for expr-lang that type-checks an expression and compiles it to
+ * closures in one pass.
  */
 final class ExpressionParser<C> {
     private static final int PRECEDENCE_OF_NOT = 50;
@@ -18,8 +19,9 @@ final class ExpressionParser<C> {
     private static final int PRECEDENCE_OF_EXCLAMATION = 1000;
 
     /**
- * The nesting limit: more than any real expression needs, and far too little to overflow the stack.
- */
+     * The nesting limit: more than any real expression needs, and far too little to overflow the
+     * stack.
+     */
     private static final int MAX_DEPTH = 200;
 
     private final String text;
@@ -28,9 +30,7 @@ final class ExpressionParser<C> {
     private int position;
     private int depth;
 
-    /**
- * The number of enclosing closures. {@code #} is valid only inside one.
- */
+    /** The number of enclosing closures. {@code #} is valid only inside one. */
     private int closureDepth;
 
     private ExpressionParser(String text, ExpressionEnvironment<C> environment) {
@@ -48,9 +48,7 @@ final class ExpressionParser<C> {
         return root;
     }
 
-    /**
- * Parses a full expression, including the ternary operator {@code a ? b : c}.
- */
+    /** Parses a full expression, including the ternary operator {@code a ? b : c}. */
     ExpressionNode<C> parseExpression() {
         ExpressionToken start = current();
         ExpressionNode<C> value = parseBinary(0);
@@ -63,12 +61,11 @@ final class ExpressionParser<C> {
         ExpressionNode<C> ifFalse = parseExpression();
         return ExpressionNode.of(
                 ifTrue.kind() == ifFalse.kind() ? ifTrue.kind() : ValueKind.ANY,
-                scope -> condition.isTrue(scope) ? ifTrue.evaluate(scope) : ifFalse.evaluate(scope));
+                scope ->
+                        condition.isTrue(scope) ? ifTrue.evaluate(scope) : ifFalse.evaluate(scope));
     }
 
-    /**
- * Parses operands joined by operators of at least the given precedence.
- */
+    /** Parses operands joined by operators of at least the given precedence. */
     private ExpressionNode<C> parseBinary(int minPrecedence) {
         if (++depth > MAX_DEPTH) {
             throw errorAt("expression is nested too deeply", current());
@@ -89,22 +86,34 @@ final class ExpressionParser<C> {
             position++;
             InfixOperator operator = found.get();
             if (operator == InfixOperator.PIPE) {
-                left = new FunctionCallParser<>(this, environment).parseCall(expectName(), Optional.of(left));
+                left =
+                        new FunctionCallParser<>(this, environment)
+                                .parseCall(expectName(), Optional.of(left));
                 continue;
             }
-            ExpressionNode<C> binary = binaryNode(operator, left, parseBinary(operator.rightPrecedence()), token);
-            left = negated ? ExpressionNode.of(ValueKind.BOOL, scope -> !binary.isTrue(scope)) : binary;
+            ExpressionNode<C> binary =
+                    binaryNode(operator, left, parseBinary(operator.rightPrecedence()), token);
+            left =
+                    negated
+                            ? ExpressionNode.of(ValueKind.BOOL, scope -> !binary.isTrue(scope))
+                            : binary;
         }
     }
 
-    private ExpressionNode<C> binaryNode(InfixOperator operator, ExpressionNode<C> left, ExpressionNode<C> right, ExpressionToken token) {
+    private ExpressionNode<C> binaryNode(
+            InfixOperator operator,
+            ExpressionNode<C> left,
+            ExpressionNode<C> right,
+            ExpressionToken token) {
         ValueKind kind =
                 operator.resultKind(left.kind(), right.kind())
                         .orElseThrow(() ->
                                 errorAt(
                                         "cannot apply %s to %s and %s"
                                                 .formatted(
-                                                        operator.symbol(), left.kind(), right.kind()),
+                                                        operator.symbol(),
+                                                        left.kind(),
+                                                        right.kind()),
                                         token));
         if (operator == InfixOperator.MATCHES && right.constant().isPresent()) {
             return precompiledMatch(left, right.constant().get(), token);
@@ -120,11 +129,14 @@ final class ExpressionParser<C> {
                                 return value == Nil.NIL ? right.evaluate(scope) : value;
                             });
             default ->
-                    ExpressionNode.of(kind, scope -> operator.apply(left.evaluate(scope), right.evaluate(scope)));
+                    ExpressionNode.of(
+                            kind,
+                            scope -> operator.apply(left.evaluate(scope), right.evaluate(scope)));
         };
     }
 
-    private ExpressionNode<C> precompiledMatch(ExpressionNode<C> left, Object constant, ExpressionToken token) {
+    private ExpressionNode<C> precompiledMatch(
+            ExpressionNode<C> left, Object constant, ExpressionToken token) {
         try {
             Pattern pattern = Pattern.compile(constant.toString());
             return ExpressionNode.of(
@@ -146,8 +158,10 @@ final class ExpressionParser<C> {
             return negate(parseBinary(PRECEDENCE_OF_EXCLAMATION), token);
         }
         if (accept("-")) {
-            ExpressionNode<C> number = requireKind(parseBinary(PRECEDENCE_OF_SIGN), ValueKind.FLOAT, token);
-            return ExpressionNode.of(number.kind(), scope -> InfixOperator.MINUS.apply(0L, number.evaluate(scope)));
+            ExpressionNode<C> number =
+                    requireKind(parseBinary(PRECEDENCE_OF_SIGN), ValueKind.FLOAT, token);
+            return ExpressionNode.of(
+                    number.kind(), scope -> InfixOperator.MINUS.apply(0L, number.evaluate(scope)));
         }
         if (accept("+")) {
             return requireKind(parseBinary(PRECEDENCE_OF_SIGN), ValueKind.FLOAT, token);
@@ -201,12 +215,15 @@ final class ExpressionParser<C> {
     }
 
     private ExpressionNode<C> resolveVariable(ExpressionToken token) {
-        Optional<ExpressionEnvironment.Variable<C>> variable = environment.findVariable(token.text());
+        Optional<ExpressionEnvironment.Variable<C>> variable =
+                environment.findVariable(token.text());
         if (variable.isPresent()) {
             ExpressionEnvironment.Variable<C> found = variable.get();
             return ExpressionNode.of(found.kind(), scope -> found.value().apply(scope.context()));
         }
-        boolean isFunction = environment.defines(token.text()) || BuiltinFunction.BY_NAME.containsKey(token.text());
+        boolean isFunction =
+                environment.defines(token.text())
+                        || BuiltinFunction.BY_NAME.containsKey(token.text());
         throw errorAt(
                 isFunction
                         ? token.text() + " is a function: " + token.text() + "()"
@@ -218,7 +235,8 @@ final class ExpressionParser<C> {
         if (closureDepth == 0) {
             throw errorAt("# is valid only inside a predicate, as in any(list, # > 1)", token);
         }
-        if (current().type() == ExpressionToken.Type.NAME && current().position() == token.position() + 1) {
+        if (current().type() == ExpressionToken.Type.NAME
+                && current().position() == token.position() + 1) {
             if (!accept("index")) {
                 throw unexpected();
             }
@@ -227,9 +245,7 @@ final class ExpressionParser<C> {
         return ExpressionNode.of(ValueKind.ANY, EvaluationScope::element);
     }
 
-    /**
- * Parses the per-element argument of a list function. The braces around it are optional.
- */
+    /** Parses the per-element argument of a list function. The braces around it are optional. */
     ExpressionNode<C> parseClosure() {
         closureDepth++;
         boolean braces = accept("{");
@@ -256,9 +272,7 @@ final class ExpressionParser<C> {
                 });
     }
 
-    /**
- * Parses comma-separated expressions and the closing symbol. A trailing comma is allowed.
- */
+    /** Parses comma-separated expressions and the closing symbol. A trailing comma is allowed. */
     List<ExpressionNode<C>> parseValuesUntil(String end) {
         List<ExpressionNode<C>> values = new ArrayList<>();
         while (!accept(end)) {
@@ -274,7 +288,8 @@ final class ExpressionParser<C> {
         Map<String, ExpressionNode<C>> entries = new LinkedHashMap<>();
         while (!accept("}")) {
             ExpressionToken key = current();
-            if (key.type() != ExpressionToken.Type.NAME && key.type() != ExpressionToken.Type.STRING) {
+            if (key.type() != ExpressionToken.Type.NAME
+                    && key.type() != ExpressionToken.Type.STRING) {
                 throw unexpected();
             }
             position++;
@@ -293,9 +308,7 @@ final class ExpressionParser<C> {
                 });
     }
 
-    /**
- * Parses member access and indexing: {@code a.b}, {@code a?.b}, {@code a[0]}.
- */
+    /** Parses member access and indexing: {@code a.b}, {@code a?.b}, {@code a[0]}. */
     private ExpressionNode<C> parsePostfix(ExpressionNode<C> start) {
         ExpressionNode<C> value = start;
         while (true) {
@@ -304,14 +317,21 @@ final class ExpressionParser<C> {
             if (accept(".") || accept("?.")) {
                 Object member = expectName().text();
                 requireKind(container, ValueKind.MAP, token);
-                value = ExpressionNode.of(ValueKind.ANY, scope -> ElementAccess.get(container.evaluate(scope), member));
+                value =
+                        ExpressionNode.of(
+                                ValueKind.ANY,
+                                scope -> ElementAccess.get(container.evaluate(scope), member));
             } else if (accept("[")) {
                 ExpressionNode<C> index = parseExpression();
                 expect("]");
                 value =
                         ExpressionNode.of(
-                                container.kind() == ValueKind.STRING ? ValueKind.STRING : ValueKind.ANY,
-                                scope -> ElementAccess.get(container.evaluate(scope), index.evaluate(scope)));
+                                container.kind() == ValueKind.STRING
+                                        ? ValueKind.STRING
+                                        : ValueKind.ANY,
+                                scope ->
+                                        ElementAccess.get(
+                                                container.evaluate(scope), index.evaluate(scope)));
             } else {
                 return value;
             }

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses and type-checks function calls in an expression. Functions of the environment take precedence over built-in ones.
+ * Parses and type-checks function calls in an expression. Functions of the environment take
+ * precedence over built-in ones.
  */
 final class FunctionCallParser<C> {
     private final ExpressionParser<C> parser;
@@ -17,12 +18,14 @@ final class FunctionCallParser<C> {
     }
 
     /**
- * Parses a call, starting at its opening parenthesis.
- * @param piped the left operand of {@code |}, if any, which becomes the first argument
- */
+     * Parses a call, starting at its opening parenthesis.
+     *
+     * @param piped the left operand of {@code |}, if any, which becomes the first argument
+     */
     ExpressionNode<C> parseCall(ExpressionToken name, Optional<ExpressionNode<C>> piped) {
         parser.expect("(");
-        Optional<ExpressionEnvironment.Signature<C>> signature = environment.findFunction(name.text());
+        Optional<ExpressionEnvironment.Signature<C>> signature =
+                environment.findFunction(name.text());
         if (signature.isPresent()) {
             return bindEnvironmentFunction(name, signature.get(), parseArguments(piped));
         }
@@ -36,24 +39,31 @@ final class FunctionCallParser<C> {
         }
         List<ExpressionNode<C>> arguments = parseArguments(piped);
         checkArguments(name, arguments, builtin.parameters(), builtin.minArguments());
-        return ExpressionNode.of(builtin.result(), scope -> builtin.body().apply(evaluateAll(arguments, scope)));
+        return ExpressionNode.of(
+                builtin.result(), scope -> builtin.body().apply(evaluateAll(arguments, scope)));
     }
 
-    private ExpressionNode<C> bindEnvironmentFunction(ExpressionToken name, ExpressionEnvironment.Signature<C> signature, List<ExpressionNode<C>> arguments) {
+    private ExpressionNode<C> bindEnvironmentFunction(
+            ExpressionToken name,
+            ExpressionEnvironment.Signature<C> signature,
+            List<ExpressionNode<C>> arguments) {
         checkArguments(name, arguments, signature.parameters(), signature.parameters().size());
         ExpressionEnvironment.FunctionBody<C> body =
-                signature.body().specialize(arguments.stream().map(ExpressionNode::constant).toList());
+                signature
+                        .body()
+                        .specialize(arguments.stream().map(ExpressionNode::constant).toList());
         if (arguments.isEmpty()) {
-            return ExpressionNode.of(signature.result(), scope -> body.call(scope.context(), List.of()));
+            return ExpressionNode.of(
+                    signature.result(), scope -> body.call(scope.context(), List.of()));
         }
         return ExpressionNode.of(
-                signature.result(), scope -> body.call(scope.context(), evaluateAll(arguments, scope)));
+                signature.result(),
+                scope -> body.call(scope.context(), evaluateAll(arguments, scope)));
     }
 
-    /**
- * Parses the arguments of a higher-order function such as {@code any(list, predicate)}.
- */
-    private ExpressionNode<C> parseListFunction(ExpressionToken name, ListFunction listFunction, Optional<ExpressionNode<C>> piped) {
+    /** Parses the arguments of a higher-order function such as {@code any(list, predicate)}. */
+    private ExpressionNode<C> parseListFunction(
+            ExpressionToken name, ListFunction listFunction, Optional<ExpressionNode<C>> piped) {
         ExpressionNode<C> list = piped.orElseGet(parser::parseExpression);
         parser.requireKind(list, ValueKind.LIST, name);
         if (piped.isEmpty()) {
@@ -82,7 +92,11 @@ final class FunctionCallParser<C> {
         return arguments;
     }
 
-    private void checkArguments(ExpressionToken name, List<ExpressionNode<C>> arguments, List<ValueKind> kinds, int minArguments) {
+    private void checkArguments(
+            ExpressionToken name,
+            List<ExpressionNode<C>> arguments,
+            List<ValueKind> kinds,
+            int minArguments) {
         if (arguments.size() < minArguments || arguments.size() > kinds.size()) {
             throw parser.errorAt(
                     "%s takes %d arguments, not %d"
@@ -94,7 +108,8 @@ final class FunctionCallParser<C> {
         }
     }
 
-    private static <C> List<Object> evaluateAll(List<ExpressionNode<C>> arguments, EvaluationScope<C> scope) {
+    private static <C> List<Object> evaluateAll(
+            List<ExpressionNode<C>> arguments, EvaluationScope<C> scope) {
         List<Object> values = new ArrayList<>(arguments.size());
         for (ExpressionNode<C> argument : arguments) {
             values.add(argument.evaluate(scope));

@@ -6,13 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/**
- * Formats values like Go's {@code %v} verb, so that output matches CoreDNS's.
- */
+/** Formats values like Go's {@code %v} verb, so that output matches CoreDNS's. */
 public final class GoValueFormat {
-    /**
- * A float with more integer digits than this is printed in exponent notation.
- */
+    /** A float with more integer digits than this is printed in exponent notation. */
     private static final int MAX_PLAIN_DIGITS = 21;
 
     private static final int MIN_PLAIN_EXPONENT = -4;
@@ -23,7 +19,9 @@ public final class GoValueFormat {
         return switch (value) {
             case Double number -> format(number.doubleValue());
             case List<?> list ->
-                    list.stream().map(GoValueFormat::format).collect(Collectors.joining(" ", "[", "]"));
+                    list.stream()
+                            .map(GoValueFormat::format)
+                            .collect(Collectors.joining(" ", "[", "]"));
             case Map<?, ?> map -> {
                 Map<String, String> sorted = new TreeMap<>();
                 map.forEach((key, element) -> sorted.put(format(key), format(element)));
@@ -36,9 +34,7 @@ public final class GoValueFormat {
         };
     }
 
-    /**
- * Formats a float with the fewest digits that identify it uniquely.
- */
+    /** Formats a float with the fewest digits that identify it uniquely. */
     public static String format(double number) {
         if (Double.isNaN(number)) {
             return "NaN";
@@ -48,7 +44,8 @@ public final class GoValueFormat {
         }
         BigDecimal exact = new BigDecimal(Double.toString(number)).stripTrailingZeros();
         int exponent = exact.precision() - exact.scale() - 1;
-        if (exact.signum() == 0 || (exponent >= MIN_PLAIN_EXPONENT && exponent < MAX_PLAIN_DIGITS)) {
+        if (exact.signum() == 0
+                || (exponent >= MIN_PLAIN_EXPONENT && exponent < MAX_PLAIN_DIGITS)) {
             return exact.toPlainString();
         }
         String digits = exact.unscaledValue().abs().toString();

@@ -10,9 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/**
- * The binary operators of expr-lang, with their precedence, type rules and evaluation.
- */
+/** The binary operators of expr-lang, with their precedence, type rules and evaluation. */
 enum InfixOperator {
     PIPE("|", 0),
     OR("or", 10),
@@ -37,14 +35,14 @@ enum InfixOperator {
     POWER("**", 100),
     NIL_COALESCE("??", 500);
 
-    /**
- * The size limit of a range, which is materialized as a list.
- */
+    /** The size limit of a range, which is materialized as a list. */
     private static final long MAX_RANGE_SIZE = 100_000;
 
     private static final Map<String, InfixOperator> BY_SYMBOL =
             Arrays.stream(values())
-                    .collect(Collectors.toUnmodifiableMap(InfixOperator::symbol, Function.identity()));
+                    .collect(
+                            Collectors.toUnmodifiableMap(
+                                    InfixOperator::symbol, Function.identity()));
 
     private final String symbol;
     private final int precedence;
@@ -55,7 +53,8 @@ enum InfixOperator {
     }
 
     static Optional<InfixOperator> of(ExpressionToken token) {
-        if (token.type() != ExpressionToken.Type.SYMBOL && token.type() != ExpressionToken.Type.NAME) {
+        if (token.type() != ExpressionToken.Type.SYMBOL
+                && token.type() != ExpressionToken.Type.NAME) {
             return Optional.empty();
         }
         return switch (token.text()) {
@@ -75,15 +74,14 @@ enum InfixOperator {
     }
 
     /**
- * Returns the minimum precedence of the right operand. Only the power operator is right-associative: {@code 2 ** 3 ** 2} is 512.
- */
+     * Returns the minimum precedence of the right operand. Only the power operator is
+     * right-associative: {@code 2 ** 3 ** 2} is 512.
+     */
     int rightPrecedence() {
         return this == POWER ? precedence : precedence + 1;
     }
 
-    /**
- * Returns true if {@code not} may precede the operator, as in {@code a not in b}.
- */
+    /** Returns true if {@code not} may precede the operator, as in {@code a not in b}. */
     boolean canBeNegated() {
         return switch (this) {
             case IN, MATCHES, CONTAINS, STARTS_WITH, ENDS_WITH -> true;
@@ -92,33 +90,51 @@ enum InfixOperator {
     }
 
     /**
- * Returns the kind of the result, or empty if the operator is not defined for these operands.
- */
+     * Returns the kind of the result, or empty if the operator is not defined for these operands.
+     */
     Optional<ValueKind> resultKind(ValueKind left, ValueKind right) {
         boolean bothNumbers = left.mayBeNumber() && right.mayBeNumber();
-        boolean bothStrings = left.isAssignableTo(ValueKind.STRING) && right.isAssignableTo(ValueKind.STRING);
+        boolean bothStrings =
+                left.isAssignableTo(ValueKind.STRING) && right.isAssignableTo(ValueKind.STRING);
         return switch (this) {
             case PIPE, NIL_COALESCE -> Optional.of(left == right ? left : ValueKind.ANY);
-            case OR, AND -> kindIf(left.isAssignableTo(ValueKind.BOOL) && right.isAssignableTo(ValueKind.BOOL), ValueKind.BOOL);
+            case OR, AND ->
+                    kindIf(
+                            left.isAssignableTo(ValueKind.BOOL)
+                                    && right.isAssignableTo(ValueKind.BOOL),
+                            ValueKind.BOOL);
             case EQUAL, NOT_EQUAL ->
                     kindIf(
-                            bothNumbers || left.isAssignableTo(right) || left == ValueKind.NIL || right == ValueKind.NIL,
+                            bothNumbers
+                                    || left.isAssignableTo(right)
+                                    || left == ValueKind.NIL
+                                    || right == ValueKind.NIL,
                             ValueKind.BOOL);
             case LESS, GREATER, LESS_OR_EQUAL, GREATER_OR_EQUAL ->
                     kindIf(bothNumbers || bothStrings, ValueKind.BOOL);
             case IN ->
                     kindIf(
-                            right.isAssignableTo(ValueKind.LIST) || (right == ValueKind.MAP && left.isAssignableTo(ValueKind.STRING)),
+                            right.isAssignableTo(ValueKind.LIST)
+                                    || (right == ValueKind.MAP
+                                            && left.isAssignableTo(ValueKind.STRING)),
                             ValueKind.BOOL);
             case MATCHES, CONTAINS, STARTS_WITH, ENDS_WITH -> kindIf(bothStrings, ValueKind.BOOL);
-            case RANGE -> kindIf(left.isAssignableTo(ValueKind.INT) && right.isAssignableTo(ValueKind.INT), ValueKind.LIST);
+            case RANGE ->
+                    kindIf(
+                            left.isAssignableTo(ValueKind.INT)
+                                    && right.isAssignableTo(ValueKind.INT),
+                            ValueKind.LIST);
             case PLUS ->
                     bothNumbers || !bothStrings
                             ? kindIf(bothNumbers, arithmeticKind(left, right))
                             : Optional.of(ValueKind.STRING);
             case MINUS, TIMES -> kindIf(bothNumbers, arithmeticKind(left, right));
             case DIVIDED_BY, POWER -> kindIf(bothNumbers, ValueKind.FLOAT);
-            case REMAINDER -> kindIf(left.isAssignableTo(ValueKind.INT) && right.isAssignableTo(ValueKind.INT), ValueKind.INT);
+            case REMAINDER ->
+                    kindIf(
+                            left.isAssignableTo(ValueKind.INT)
+                                    && right.isAssignableTo(ValueKind.INT),
+                            ValueKind.INT);
         };
     }
 
@@ -134,9 +150,11 @@ enum InfixOperator {
     }
 
     /**
- * Applies the operator. The pipe and the short-circuit operators are handled by the parser instead.
- * @throws ExpressionException if the operands are invalid
- */
+     * Applies the operator. The pipe and the short-circuit operators are handled by the parser
+     * instead.
+     *
+     * @throws ExpressionException if the operands are invalid
+     */
     Object apply(Object left, Object right) {
         return switch (this) {
             case EQUAL -> areEqual(left, right);
@@ -244,6 +262,11 @@ enum InfixOperator {
 
     private ExpressionException invalidOperands(Object left, Object right) {
         return new ExpressionException(
-                "cannot apply " + symbol + " to " + ValueKind.of(left) + " and " + ValueKind.of(right));
+                "cannot apply "
+                        + symbol
+                        + " to "
+                        + ValueKind.of(left)
+                        + " and "
+                        + ValueKind.of(right));
     }
 }

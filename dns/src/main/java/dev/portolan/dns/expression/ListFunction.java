@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * The higher-order functions of expr-lang, which evaluate a closure for each element of a list.
- */
+/** The higher-order functions of expr-lang, which evaluate a closure for each element of a list. */
 enum ListFunction {
     ANY,
     ALL,
@@ -34,9 +32,7 @@ enum ListFunction {
         };
     }
 
-    /**
- * Applies the function. {@code any}, {@code all} and {@code none} short-circuit.
- */
+    /** Applies the function. {@code any}, {@code all} and {@code none} short-circuit. */
     <C> Object apply(List<?> elements, ExpressionNode<C> closure, EvaluationScope<C> outer) {
         List<Object> results = new ArrayList<>();
         long index = 0;

@@ -1,9 +1,9 @@
 package dev.portolan.dns.expression;
 
 import dev.portolan.discovery.client.Cidr;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.InetAddressFormat;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordClass;
@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The functions with which CoreDNS expressions inspect a query, such as {@code name()} and {@code client_ip()}.
+ * The functions with which CoreDNS expressions inspect a query, such as {@code name()} and {@code
+ * client_ip()}.
  */
 public final class QueryFunctions {
     private static final int FIXED_QUERY_BYTES = 16;
@@ -25,36 +26,55 @@ public final class QueryFunctions {
     private QueryFunctions() {}
 
     /**
- * Returns an environment that defines the query functions.
- * @param <C> the evaluation context
- * @param toRequest extracts the request from the context
- */
+     * Returns an environment that defines the query functions.
+     *
+     * @param <C> the evaluation context
+     * @param toRequest extracts the request from the context
+     */
     public static <C> ExpressionEnvironment<C> environment(Function<C, Request> toRequest) {
         Function<C, Query> toQuery = toRequest.andThen(Request::query);
         return ExpressionEnvironment.<C>empty()
-                .withFunction("name", ValueKind.STRING, toQuery.andThen(question -> question.name().lowerCase()))
                 .withFunction(
-                        "type", ValueKind.STRING, toQuery.andThen(question -> RecordType.name(question.type())))
+                        "name",
+                        ValueKind.STRING,
+                        toQuery.andThen(question -> question.name().lowerCase()))
+                .withFunction(
+                        "type",
+                        ValueKind.STRING,
+                        toQuery.andThen(question -> RecordType.name(question.type())))
                 .withFunction(
                         "class",
                         ValueKind.STRING,
                         toQuery.andThen(question -> RecordClass.name(question.recordClass())))
                 .withFunction("id", ValueKind.INT, toQuery.andThen(header -> (long) header.id()))
-                .withFunction("opcode", ValueKind.INT, toQuery.andThen(header -> (long) header.opcode()))
+                .withFunction(
+                        "opcode", ValueKind.INT, toQuery.andThen(header -> (long) header.opcode()))
                 .withFunction("do", ValueKind.BOOL, toQuery.andThen(Query::dnssecOk))
-                .withFunction("size", ValueKind.INT, toQuery.andThen(QueryFunctions::querySizeBytes))
-                .withFunction("bufsize", ValueKind.INT, toRequest.andThen(QueryFunctions::maxResponseBytes))
-                .withFunction("proto", ValueKind.STRING, toRequest.andThen(incoming -> incoming.transport().label()))
+                .withFunction(
+                        "size", ValueKind.INT, toQuery.andThen(QueryFunctions::querySizeBytes))
+                .withFunction(
+                        "bufsize",
+                        ValueKind.INT,
+                        toRequest.andThen(QueryFunctions::maxResponseBytes))
+                .withFunction(
+                        "proto",
+                        ValueKind.STRING,
+                        toRequest.andThen(incoming -> incoming.transport().label()))
                 .withFunction(
                         "client_ip",
                         ValueKind.STRING,
-                        toRequest.andThen(incoming -> InetAddressFormat.of(incoming.client().getAddress())))
-                .withFunction("port", ValueKind.STRING, toRequest.andThen(incoming -> port(incoming.client())))
+                        toRequest.andThen(
+                                incoming -> InetAddressFormat.of(incoming.client().getAddress())))
+                .withFunction(
+                        "port",
+                        ValueKind.STRING,
+                        toRequest.andThen(incoming -> port(incoming.client())))
                 .withFunction(
                         "server_ip",
                         ValueKind.STRING,
-                        toRequest.andThen(
-                                incoming -> InetAddressFormat.of(incoming.connectionInfo().local().getAddress())))
+                        toRequest.andThen(incoming ->
+                                InetAddressFormat.of(
+                                        incoming.connectionInfo().local().getAddress())))
                 .withFunction(
                         "server_port",
                         ValueKind.STRING,
@@ -64,20 +84,23 @@ public final class QueryFunctions {
                         List.of(ValueKind.STRING),
                         ValueKind.STRING,
                         (context, arguments) ->
-                                toRequest.apply(context)
+                                toRequest
+                                        .apply(context)
                                         .metadata()
                                         .get(arguments.getFirst().toString())
                                         .orElse(""))
-                .withFunction("incidr", List.of(ValueKind.STRING, ValueKind.STRING), ValueKind.BOOL, new InCidr<>());
+                .withFunction(
+                        "incidr",
+                        List.of(ValueKind.STRING, ValueKind.STRING),
+                        ValueKind.BOOL,
+                        new InCidr<>());
     }
 
     private static String port(InetSocketAddress address) {
         return Integer.toString(address.getPort());
     }
 
-    /**
- * Computes the wire size of the query from its parsed form.
- */
+    /** Computes the wire size of the query from its parsed form. */
     private static long querySizeBytes(Query query) {
         int length = FIXED_QUERY_BYTES + query.name().length();
         if (query.edns().isPresent()) {
@@ -89,18 +112,14 @@ public final class QueryFunctions {
         return length;
     }
 
-    /**
- * Returns the size of the largest response that the client accepts.
- */
+    /** Returns the size of the largest response that the client accepts. */
     private static long maxResponseBytes(Request request) {
         return request.transport() == DnsTransport.UDP
                 ? request.query().udpLimit()
                 : ReplyEncoder.MAX_MESSAGE_BYTES;
     }
 
-    /**
- * The function {@code incidr(address, network)}. A constant network is parsed only once.
- */
+    /** The function {@code incidr(address, network)}. A constant network is parsed only once. */
     private static final class InCidr<C> implements ExpressionEnvironment.FunctionBody<C> {
         @Override
         public Object call(C context, List<Object> arguments) {

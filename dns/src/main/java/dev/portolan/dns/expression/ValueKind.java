@@ -4,13 +4,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/**
- * The static type of an expression, and the Java type that represents its values.
- */
+/** The static type of an expression, and the Java type that represents its values. */
 public enum ValueKind {
-    /**
- * A type that is not known until evaluation.
- */
+    /** A type that is not known until evaluation. */
     ANY,
     /** A {@link Boolean}. */
     BOOL,
@@ -22,18 +18,17 @@ public enum ValueKind {
     STRING,
     /** A {@link List}. */
     LIST,
-    /**
- * A {@link Map} with string keys.
- */
+    /** A {@link Map} with string keys. */
     MAP,
     /** {@link Nil}. */
     NIL;
 
-    /**
- * Returns true if this kind is accepted for the expected one. Integers widen to floats.
- */
+    /** Returns true if this kind is accepted for the expected one. Integers widen to floats. */
     boolean isAssignableTo(ValueKind expected) {
-        return this == expected || this == ANY || expected == ANY || (this == INT && expected == FLOAT);
+        return this == expected
+                || this == ANY
+                || expected == ANY
+                || (this == INT && expected == FLOAT);
     }
 
     boolean mayBeNumber() {
@@ -52,9 +47,7 @@ public enum ValueKind {
         };
     }
 
-    /**
- * Returns the lower-case name used in error messages.
- */
+    /** Returns the lower-case name used in error messages. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

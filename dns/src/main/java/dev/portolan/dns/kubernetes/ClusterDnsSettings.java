@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The options of the {@code kubernetes} plugin that determine which objects get DNS records, and in which zones.
+ * The options of the {@code kubernetes} plugin that determine which objects get DNS records, and in
+ * which zones.
+ *
  * @param zones the served zones; reverse zones get PTR records
  * @param clusterSetZones the subset of the zones that serves ServiceImports (KEP-1645)
  * @param podNames whether an endpoint without a hostname is named after its pod
@@ -36,17 +38,13 @@ public record ClusterDnsSettings(
     }
 
     /**
- * The modes of the {@code pods} option, which controls {@code ADDRESS.NAMESPACE.pod} records.
- */
+     * The modes of the {@code pods} option, which controls {@code ADDRESS.NAMESPACE.pod} records.
+     */
     public enum PodMode {
         DISABLED,
-        /**
- * Answers for any well-formed address, without checking that a pod has it.
- */
+        /** Answers for any well-formed address, without checking that a pod has it. */
         INSECURE,
-        /**
- * Answers only if a pod in the namespace has the address.
- */
+        /** Answers only if a pod in the namespace has the address. */
         VERIFIED
     }
 
@@ -54,23 +52,17 @@ public record ClusterDnsSettings(
         return zone.isWithin(ARPA);
     }
 
-    /**
- * Returns true if the zone serves ServiceImports instead of local Services.
- */
+    /** Returns true if the zone serves ServiceImports instead of local Services. */
     public boolean isClusterSet(DomainName zone) {
         return clusterSetZones.contains(zone);
     }
 
-    /**
- * Returns the zone for PTR targets of local services.
- */
+    /** Returns the zone for PTR targets of local services. */
     Optional<DomainName> primaryZone() {
         return zones.stream().filter(zone -> !isReverse(zone) && !isClusterSet(zone)).findFirst();
     }
 
-    /**
- * Returns the zone for PTR targets of imported services.
- */
+    /** Returns the zone for PTR targets of imported services. */
     Optional<DomainName> clusterSetZone() {
         return clusterSetZones.stream().findFirst();
     }
@@ -79,9 +71,7 @@ public record ClusterDnsSettings(
         return fallthrough.isPresent() && fallthrough.get().stream().anyMatch(name::isWithin);
     }
 
-    /**
- * Returns true if the {@code namespaces} option allows records for the namespace.
- */
+    /** Returns true if the {@code namespaces} option allows records for the namespace. */
     boolean exposes(String namespace) {
         return namespaces.isEmpty() || namespaces.contains(namespace);
     }

@@ -1,11 +1,11 @@
 package dev.portolan.dns.kubernetes;
 
 import dev.portolan.discovery.service.ServiceName;
+import dev.portolan.dns.kubernetes.ClusterIndexKey.IndexType;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
 import dev.portolan.dns.kubernetes.IndexedObject.Pod;
-import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
-import dev.portolan.dns.kubernetes.ClusterIndexKey.IndexType;
+import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.net.InetAddress;
@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An immutable snapshot of a cluster's objects, indexed by name and IP address for DNS lookups. An update returns a new index that shares all unchanged structure.
+ * An immutable snapshot of a cluster's objects, indexed by name and IP address for DNS lookups. An
+ * update returns a new index that shares all unchanged structure.
  */
 public final class ClusterIndex {
     public static final ClusterIndex EMPTY =
@@ -33,9 +34,7 @@ public final class ClusterIndex {
         this.serial = serial;
     }
 
-    /**
- * Returns a copy with the object added, replacing any object with the same key.
- */
+    /** Returns a copy with the object added, replacing any object with the same key. */
     public ClusterIndex with(IndexedObject object) {
         ClusterIndex base = without(object.key());
         HashTrie<ClusterIndexKey, List<IndexedObject>> updated = base.byIndexKey;
@@ -61,16 +60,20 @@ public final class ClusterIndex {
             if (existing != null) {
                 List<IndexedObject> remaining =
                         existing.stream().filter(object -> !object.key().equals(key)).toList();
-                updated = remaining.isEmpty() ? updated.without(indexKey) : updated.with(indexKey, remaining);
+                updated =
+                        remaining.isEmpty()
+                                ? updated.without(indexKey)
+                                : updated.with(indexKey, remaining);
             }
         }
         return new ClusterIndex(objects.without(key), updated, serial);
     }
 
     /**
- * Returns a copy with a new SOA serial.
- * @param newSerial the serial; SOA records use it modulo 2^32
- */
+     * Returns a copy with a new SOA serial.
+     *
+     * @param newSerial the serial; SOA records use it modulo 2^32
+     */
     public ClusterIndex withSerial(long newSerial) {
         return new ClusterIndex(objects, byIndexKey, newSerial);
     }
@@ -83,9 +86,7 @@ public final class ClusterIndex {
         return byIndexKey.get(new ClusterIndexKey(IndexType.NAMESPACE, name)) != null;
     }
 
-    /**
- * Returns true if the local Service exists and is headless.
- */
+    /** Returns true if the local Service exists and is headless. */
     public boolean isHeadless(ServiceName name) {
         return service(name).filter(service -> service.reach() == ServiceKind.HEADLESS).isPresent();
     }
@@ -94,9 +95,7 @@ public final class ClusterIndex {
         return byIndexKey.get(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, "")) != null;
     }
 
-    /**
- * Returns all ServiceImports if {@code imported} is true, otherwise all Services.
- */
+    /** Returns all ServiceImports if {@code imported} is true, otherwise all Services. */
     List<Service> services(boolean imported) {
         List<Service> services = new ArrayList<>();
         objects.forEach(object -> {
@@ -115,16 +114,12 @@ public final class ClusterIndex {
         return findAll(Service.class, IndexType.IMPORT, name).stream().findFirst();
     }
 
-    /**
- * Returns the EndpointSlices of a local Service.
- */
+    /** Returns the EndpointSlices of a local Service. */
     List<EndpointSlice> endpoints(ServiceName name) {
         return findAll(EndpointSlice.class, IndexType.ENDPOINTS, name);
     }
 
-    /**
- * Returns the EndpointSlices imported from the cluster set for a service.
- */
+    /** Returns the EndpointSlices imported from the cluster set for a service. */
     List<EndpointSlice> importedEndpoints(ServiceName name) {
         return findAll(EndpointSlice.class, IndexType.IMPORTED_ENDPOINTS, name);
     }
@@ -137,28 +132,23 @@ public final class ClusterIndex {
         return findAll(Service.class, IndexType.IMPORT_ADDRESS, address);
     }
 
-    /**
- * Returns the Services that have the address as an external IP or load balancer IP.
- */
+    /** Returns the Services that have the address as an external IP or load balancer IP. */
     List<Service> servicesWithExternalIp(InetAddress address) {
         return findAll(Service.class, IndexType.EXTERNAL_ADDRESS, address);
     }
 
-    /**
- * Returns the EndpointSlices that contain a ready endpoint with the address.
- */
+    /** Returns the EndpointSlices that contain a ready endpoint with the address. */
     List<EndpointSlice> slicesWithIp(InetAddress address) {
         return findAll(EndpointSlice.class, IndexType.ENDPOINT_ADDRESS, address);
     }
 
-    /**
- * Returns the pods with the address. Host-network pods can share one.
- */
+    /** Returns the pods with the address. Host-network pods can share one. */
     List<Pod> podsWithIp(InetAddress address) {
         return findAll(Pod.class, IndexType.POD_ADDRESS, address);
     }
 
-    private <T extends IndexedObject> List<T> findAll(Class<T> type, IndexType indexType, Object value) {
+    private <T extends IndexedObject> List<T> findAll(
+            Class<T> type, IndexType indexType, Object value) {
         List<IndexedObject> matches = byIndexKey.get(new ClusterIndexKey(indexType, value));
         if (matches == null) {
             return List.of();

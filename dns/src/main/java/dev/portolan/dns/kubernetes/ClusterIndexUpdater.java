@@ -12,9 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies watch events to a {@link ClusterIndex} and publishes each new version with one volatile write.
- * 
- * <p>The published index stays empty until the initial sync completes, because clients would cache wrong answers from a partial index. Thread-safe.
+ * Applies watch events to a {@link ClusterIndex} and publishes each new version with one volatile
+ * write.
+ *
+ * <p>The published index stays empty until the initial sync completes, because clients would cache
+ * wrong answers from a partial index. Thread-safe.
  */
 public final class ClusterIndexUpdater implements KubernetesSource.Listener {
     private final InstantSource clock;
@@ -23,9 +25,11 @@ public final class ClusterIndexUpdater implements KubernetesSource.Listener {
     private volatile ClusterIndex index = ClusterIndex.EMPTY;
 
     /**
- * Creates an updater with an empty index.
- * @param clock the source of the SOA serial, which is the epoch second of the last change, as in CoreDNS
- */
+     * Creates an updater with an empty index.
+     *
+     * @param clock the source of the SOA serial, which is the epoch second of the last change, as
+     *     in CoreDNS
+     */
     public ClusterIndexUpdater(InstantSource clock) {
         this.clock = clock;
     }
@@ -38,9 +42,7 @@ public final class ClusterIndexUpdater implements KubernetesSource.Listener {
         return initialSync.getCount() == 0;
     }
 
-    /**
- * Waits for the initial sync. Returns false on timeout.
- */
+    /** Waits for the initial sync. Returns false on timeout. */
     public boolean awaitSynced(Duration timeout) throws InterruptedException {
         return initialSync.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -13,13 +13,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks up a parsed service or pod name in the {@link ClusterIndex}, independently of the query type.
+ * Looks up a parsed service or pod name in the {@link ClusterIndex}, independently of the query
+ * type.
  */
 record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
     /**
- * Returns the addresses and ports, or the CNAME target, of a name.
- * @param clusterSet whether to search ServiceImports instead of local Services
- */
+     * Returns the addresses and ports, or the CNAME target, of a name.
+     *
+     * @param clusterSet whether to search ServiceImports instead of local Services
+     */
     NameLookupResult find(ClusterQueryName queryName, boolean clusterSet) {
         if (queryName.kind().isEmpty()) {
             return NameLookupResult.NO_DATA;
@@ -89,7 +91,9 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
                 if (!queryName.endpoint().isEmpty()) {
                     yield findEndpoints(queryName, name, clusterSet);
                 }
-                yield queryName.topology().isPresent() ? NameLookupResult.NXDOMAIN : findVirtualIps(queryName, service);
+                yield queryName.topology().isPresent()
+                        ? NameLookupResult.NXDOMAIN
+                        : findVirtualIps(queryName, service);
             }
         };
     }
@@ -104,7 +108,8 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
 
     private static NameLookupResult findExternalName(ClusterQueryName queryName, Service service) {
         boolean isHostName =
-                !service.externalName().isEmpty() && ClusterIpParser.parse(service.externalName()).isEmpty();
+                !service.externalName().isEmpty()
+                        && ClusterIpParser.parse(service.externalName()).isEmpty();
         return isHostName && queryName.isWholeService()
                 ? new NameLookupResult.Alias(service.externalName())
                 : NameLookupResult.NXDOMAIN;
@@ -125,7 +130,8 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
         return hasPort ? new NameLookupResult.Targets(targets) : NameLookupResult.NXDOMAIN;
     }
 
-    NameLookupResult findEndpoints(ClusterQueryName queryName, ServiceName name, boolean clusterSet) {
+    NameLookupResult findEndpoints(
+            ClusterQueryName queryName, ServiceName name, boolean clusterSet) {
         List<Target> inZone = new ArrayList<>();
         List<Target> outOfZone = new ArrayList<>();
         for (EndpointSlice slice : slices(name, clusterSet)) {
@@ -134,7 +140,8 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
                 String label = endpoint.label(settings.podNames());
                 if (matchesEndpoint(queryName, label, cluster)) {
                     List<String> labels = endpointLabels(name, label, cluster);
-                    List<Target> targets = matchesTopology(queryName, endpoint) ? inZone : outOfZone;
+                    List<Target> targets =
+                            matchesTopology(queryName, endpoint) ? inZone : outOfZone;
                     for (ServicePort port : slice.ports()) {
                         if (matchesPort(queryName, port)) {
                             targets.add(new Target(labels, endpoint.address(), port.port()));
@@ -147,19 +154,22 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
             return NameLookupResult.NXDOMAIN;
         }
         boolean fallBack =
-                inZone.isEmpty() && queryName.topology().map(ClusterQueryName.TopologyFilter::allowsFallback).orElse(false);
+                inZone.isEmpty()
+                        && queryName
+                                .topology()
+                                .map(ClusterQueryName.TopologyFilter::allowsFallback)
+                                .orElse(false);
         return new NameLookupResult.Targets(fallBack ? outOfZone : inZone);
     }
 
-    private static boolean matchesEndpoint(ClusterQueryName queryName, String label, String cluster) {
+    private static boolean matchesEndpoint(
+            ClusterQueryName queryName, String label, String cluster) {
         return queryName.endpoint().isEmpty()
                 || (queryName.endpoint().equalsIgnoreCase(label)
                         && queryName.cluster().equalsIgnoreCase(cluster));
     }
 
-    /**
- * Returns true if the query names no topology zone, or names the endpoint's zone.
- */
+    /** Returns true if the query names no topology zone, or names the endpoint's zone. */
     private static boolean matchesTopology(ClusterQueryName queryName, Endpoint endpoint) {
         return queryName.topology().isEmpty()
                 || endpoint.zone().equalsIgnoreCase(queryName.topology().get().zone());
@@ -171,17 +181,16 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
                         || queryName.protocol().equalsIgnoreCase(port.protocol()));
     }
 
-    /**
- * Returns the labels of a service's name relative to the zone.
- */
+    /** Returns the labels of a service's name relative to the zone. */
     static List<String> serviceLabels(ServiceName name) {
         return List.of(name.name(), name.namespace().name(), "svc");
     }
 
     /**
- * Returns the labels of an endpoint's name relative to the zone.
- * @param cluster the source cluster in a cluster set zone, otherwise empty
- */
+     * Returns the labels of an endpoint's name relative to the zone.
+     *
+     * @param cluster the source cluster in a cluster set zone, otherwise empty
+     */
     static List<String> endpointLabels(ServiceName name, String label, String cluster) {
         return cluster.isEmpty()
                 ? List.of(label, name.name(), name.namespace().name(), "svc")

@@ -3,8 +3,8 @@ package dev.portolan.dns.kubernetes;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.IndexedObject.Endpoint;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
-import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
+import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.dns.kubernetes.NameLookupResult.Target;
 
 import java.net.InetAddress;
@@ -12,15 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The names and addresses that this server advertises in NS and glue records. They come from the Services that have this server as an endpoint. Without such a Service, the server is {@code ns.dns} with its local addresses.
+ * The names and addresses that this server advertises in NS and glue records. They come from the
+ * Services that have this server as an endpoint. Without such a Service, the server is {@code
+ * ns.dns} with its local addresses.
+ *
  * @param localAddresses the IP addresses of this host or pod
  */
-record ClusterNameServers(ClusterDnsSettings settings, ClusterIndex index, List<InetAddress> localAddresses) {
+record ClusterNameServers(
+        ClusterDnsSettings settings, ClusterIndex index, List<InetAddress> localAddresses) {
     static final List<String> DEFAULT_LABELS = List.of("ns", "dns");
 
-    /**
- * Returns this server's names and addresses for clients inside the cluster.
- */
+    /** Returns this server's names and addresses for clients inside the cluster. */
     List<Target> internalTargets() {
         List<Target> servers = new ArrayList<>();
         for (InetAddress address : localAddresses) {
@@ -47,9 +49,7 @@ record ClusterNameServers(ClusterDnsSettings settings, ClusterIndex index, List<
         }
     }
 
-    /**
- * Returns this server's addresses for clients outside the cluster.
- */
+    /** Returns this server's addresses for clients outside the cluster. */
     List<InetAddress> externalAddresses() {
         List<InetAddress> servers = new ArrayList<>();
         for (InetAddress address : localAddresses) {

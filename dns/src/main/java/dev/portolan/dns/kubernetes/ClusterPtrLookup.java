@@ -11,20 +11,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The reverse lookup from an IP address to service and endpoint names. Local services take precedence over imported ones.
+ * The reverse lookup from an IP address to service and endpoint names. Local services take
+ * precedence over imported ones.
  */
 record ClusterPtrLookup(ClusterDnsSettings settings, ClusterIndex index) {
     List<DomainName> find(InetAddress address) {
         List<DomainName> localNames =
                 settings.primaryZone().map(zone -> findLocal(address, zone)).orElse(List.of());
         return localNames.isEmpty()
-                ? settings.clusterSetZone().map(zone -> findImported(address, zone)).orElse(List.of())
+                ? settings.clusterSetZone()
+                        .map(zone -> findImported(address, zone))
+                        .orElse(List.of())
                 : localNames;
     }
 
     /**
- * Returns the one service with this cluster IP, or else every endpoint name with this IP. A pod can back several services.
- */
+     * Returns the one service with this cluster IP, or else every endpoint name with this IP. A pod
+     * can back several services.
+     */
     private List<DomainName> findLocal(InetAddress address, DomainName zone) {
         Optional<Service> service = firstExposed(index.servicesWithClusterIp(address));
         return service.isPresent()
@@ -45,7 +49,8 @@ record ClusterPtrLookup(ClusterDnsSettings settings, ClusterIndex index) {
                 .findFirst();
     }
 
-    private List<DomainName> endpointNames(InetAddress address, DomainName zone, boolean clusterSet) {
+    private List<DomainName> endpointNames(
+            InetAddress address, DomainName zone, boolean clusterSet) {
         List<DomainName> names = new ArrayList<>();
         for (EndpointSlice slice : index.slicesWithIp(address)) {
             var service = clusterSet ? slice.imported() : slice.service();
@@ -56,7 +61,11 @@ record ClusterPtrLookup(ClusterDnsSettings settings, ClusterIndex index) {
             for (Endpoint endpoint : slice.endpoints()) {
                 if (endpoint.address().equals(address)) {
                     String label = endpoint.label(settings.podNames());
-                    names.add(name(zone, ClusterNameLookup.endpointLabels(service.get(), label, cluster)));
+                    names.add(
+                            name(
+                                    zone,
+                                    ClusterNameLookup.endpointLabels(
+                                            service.get(), label, cluster)));
                 }
             }
         }

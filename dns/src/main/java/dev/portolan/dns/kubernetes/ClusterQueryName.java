@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A query name in a cluster zone, split into its parts. Parts are in lower case, and absent parts are empty strings.
- * 
+ * A query name in a cluster zone, split into its parts. Parts are in lower case, and absent parts
+ * are empty strings.
+ *
  * <pre>
  * SERVICE.NAMESPACE.svc                      a service
  * PORT.PROTOCOL.SERVICE.NAMESPACE.svc        a service port, with or without underscores
@@ -17,7 +18,7 @@ import java.util.Optional;
  * ZONE.prefer._zone.SERVICE.NAMESPACE.svc    those endpoints, or all if there are none
  * ADDRESS.NAMESPACE.pod                      a pod
  * </pre>
- * 
+ *
  * @param kind {@code svc} or {@code pod}; empty for the zone apex and for either label on its own
  * @param service the service name, or a pod's dashed address
  * @param topology the requested topology zone, if any
@@ -36,24 +37,27 @@ record ClusterQueryName(
     private static final String TOPOLOGY_LABEL = "_zone";
 
     /**
- * A filter that selects endpoints by topology zone (availability zone).
- * @param zone the zone name in lower case; may contain dots
- * @param allowsFallback whether to use all endpoints if the zone has none
- */
+     * A filter that selects endpoints by topology zone (availability zone).
+     *
+     * @param zone the zone name in lower case; may contain dots
+     * @param allowsFallback whether to use all endpoints if the zone has none
+     */
     record TopologyFilter(String zone, boolean allowsFallback) {}
 
     /**
- * The name forms that a DNS zone supports.
- * @param clusterSet whether endpoint names include a cluster label
- * @param zonal whether a name can select endpoints by topology zone
- */
+     * The name forms that a DNS zone supports.
+     *
+     * @param clusterSet whether endpoint names include a cluster label
+     * @param zonal whether a name can select endpoints by topology zone
+     */
     record NamingScheme(boolean clusterSet, boolean zonal) {}
 
     /**
- * Parses a query name.
- * @param labels the labels below the zone, leftmost first
- * @return empty if the labels match no supported name form
- */
+     * Parses a query name.
+     *
+     * @param labels the labels below the zone, leftmost first
+     * @return empty if the labels match no supported name form
+     */
     static Optional<ClusterQueryName> parse(List<String> labels, NamingScheme scheme) {
         int labelCount = labels.size();
         if (labelCount == 0) {
@@ -79,9 +83,7 @@ record ClusterQueryName(
         };
     }
 
-    /**
- * Returns a name that matches every port of the service with the given protocol.
- */
+    /** Returns a name that matches every port of the service with the given protocol. */
     static ClusterQueryName forProtocol(ServiceName service, String protocol) {
         return of("svc", service.namespace().name(), service.name(), "", "", "", protocol);
     }
@@ -99,15 +101,27 @@ record ClusterQueryName(
     }
 
     /**
- * Parses two labels before the service name as port and protocol. In a cluster set they are endpoint and cluster, unless one starts with an underscore.
- */
+     * Parses two labels before the service name as port and protocol. In a cluster set they are
+     * endpoint and cluster, unless one starts with an underscore.
+     */
     private static ClusterQueryName parseTwoLabelPrefix(
-            String kind, String namespace, String service, List<String> labels, NamingScheme scheme) {
+            String kind,
+            String namespace,
+            String service,
+            List<String> labels,
+            NamingScheme scheme) {
         String left = labels.getFirst();
         String right = labels.get(1);
         return scheme.clusterSet() && !left.startsWith("_") && !right.startsWith("_")
                 ? of(kind, namespace, service, left, right, "", "")
-                : of(kind, namespace, service, "", "", stripUnderscore(left), stripUnderscore(right));
+                : of(
+                        kind,
+                        namespace,
+                        service,
+                        "",
+                        "",
+                        stripUnderscore(left),
+                        stripUnderscore(right));
     }
 
     private static Optional<ClusterQueryName> parseTopology(List<String> labels) {
@@ -118,7 +132,8 @@ record ClusterQueryName(
             return Optional.empty();
         }
         var zone =
-                new TopologyFilter(String.join(".", labels.subList(0, labelCount - 5)), mode.equals("prefer"));
+                new TopologyFilter(
+                        String.join(".", labels.subList(0, labelCount - 5)), mode.equals("prefer"));
         return Optional.of(
                 new ClusterQueryName(
                         "svc",
@@ -143,9 +158,7 @@ record ClusterQueryName(
         return kind.equals("pod");
     }
 
-    /**
- * Returns true if the name selects no endpoint, port, protocol or topology zone.
- */
+    /** Returns true if the name selects no endpoint, port, protocol or topology zone. */
     boolean isWholeService() {
         return endpoint.isEmpty() && port.isEmpty() && protocol.isEmpty() && topology.isEmpty();
     }

@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Answers queries in a cluster's zones from one {@link ClusterIndex}. Responses depend only on the index, except for CNAME targets outside the zone.
- * 
- * <p>Follows CoreDNS even where it departs from the specification: a TXT query for a name without records gets NXDOMAIN, and an SOA query below the apex always gets NOERROR.
+ * Answers queries in a cluster's zones from one {@link ClusterIndex}. Responses depend only on the
+ * index, except for CNAME targets outside the zone.
+ *
+ * <p>Follows CoreDNS even where it departs from the specification: a TXT query for a name without
+ * records gets NXDOMAIN, and an SOA query below the apex always gets NOERROR.
  */
 public final class ClusterZoneResponder {
     private static final String SCHEMA_VERSION = "1.1.0";
@@ -36,12 +38,16 @@ public final class ClusterZoneResponder {
     private final ClusterNameLookup lookup;
 
     /**
- * Creates a responder for one version of the index.
- * @param localAddresses the IP addresses of this host or pod
- * @param source the plugin name, for metrics and logs
- */
+     * Creates a responder for one version of the index.
+     *
+     * @param localAddresses the IP addresses of this host or pod
+     * @param source the plugin name, for metrics and logs
+     */
     public ClusterZoneResponder(
-            ClusterDnsSettings settings, ClusterIndex index, List<InetAddress> localAddresses, String source) {
+            ClusterDnsSettings settings,
+            ClusterIndex index,
+            List<InetAddress> localAddresses,
+            String source) {
         this.settings = settings;
         this.index = index;
         this.localAddresses = List.copyOf(localAddresses);
@@ -49,23 +55,24 @@ public final class ClusterZoneResponder {
         this.lookup = new ClusterNameLookup(settings, index);
     }
 
-    /**
- * Resolves a CNAME target through the whole server, as if a client had sent the query.
- */
+    /** Resolves a CNAME target through the whole server, as if a client had sent the query. */
     @FunctionalInterface
     public interface TargetResolver {
         Reply resolve(DomainName name, int type);
     }
 
     /**
- * Returns the response to a query.
- * @param zone the configured zone that contains the query name
- */
+     * Returns the response to a query.
+     *
+     * @param zone the configured zone that contains the query name
+     */
     public Reply answer(Query query, DomainName zone, TargetResolver resolver) {
         int type = query.type();
         boolean apex = query.name().equals(zone);
         if (type == RecordType.SOA) {
-            return apex ? positiveAnswer(List.of(soa(query, zone)), List.of()) : noData(query, zone);
+            return apex
+                    ? positiveAnswer(List.of(soa(query, zone)), List.of())
+                    : noData(query, zone);
         }
         if (type == RecordType.NS && apex) {
             return answerNs(query, zone);
@@ -91,33 +98,37 @@ public final class ClusterZoneResponder {
     }
 
     /**
- * Returns the records for a zone transfer, with the SOA record first and last (RFC 5936 §2.2).
- * @param zone a configured forward zone
- */
+     * Returns the records for a zone transfer, with the SOA record first and last (RFC 5936 §2.2).
+     *
+     * @param zone a configured forward zone
+     */
     public List<ResourceRecord> transfer(DomainName zone) {
         Query apex = Query.of(zone, RecordType.NS);
         Reply servers = answerNs(apex, zone);
         List<ResourceRecord> all = new ArrayList<>();
         all.add(soa(apex, zone));
         all.addAll(servers.answers());
-        DomainName defaultServerName = DomainName.below(zone, ClusterNameServers.DEFAULT_LABELS.toArray(String[]::new));
-        servers.additional().stream().filter(glue -> glue.owner().equals(defaultServerName)).forEach(all::add);
+        DomainName defaultServerName =
+                DomainName.below(zone, ClusterNameServers.DEFAULT_LABELS.toArray(String[]::new));
+        servers.additional().stream()
+                .filter(glue -> glue.owner().equals(defaultServerName))
+                .forEach(all::add);
         all.addAll(new ClusterZoneTransfer(settings, index, zone).serviceRecords());
         all.add(soa(apex, zone));
         return all;
     }
 
     /**
- * Returns true if names exist below {@code _PROTOCOL.SERVICE.NAMESPACE.svc} or, in a cluster set, below {@code CLUSTER.SERVICE.NAMESPACE.svc}.
- * @param labels the four labels of such a name, in lower case
- */
+     * Returns true if names exist below {@code _PROTOCOL.SERVICE.NAMESPACE.svc} or, in a cluster
+     * set, below {@code CLUSTER.SERVICE.NAMESPACE.svc}.
+     *
+     * @param labels the four labels of such a name, in lower case
+     */
     public boolean isEmptyNonTerminal(List<String> labels, DomainName zone) {
         return lookup.isEmptyNonTerminal(labels, settings.isClusterSet(zone));
     }
 
-    /**
- * Returns the SERVFAIL response that replaces NXDOMAIN until the initial sync completes.
- */
+    /** Returns the SERVFAIL response that replaces NXDOMAIN until the initial sync completes. */
     public Reply notReady(Query query, DomainName zone) {
         return Reply.negative(source, ResponseCode.SERVFAIL, soa(query, zone))
                 .with(ExtendedError.NOT_READY.option());
@@ -125,7 +136,8 @@ public final class ClusterZoneResponder {
 
     private NameLookupResult find(List<String> labels, DomainName zone) {
         boolean clusterSet = settings.isClusterSet(zone);
-        return ClusterQueryName.parse(labels, new ClusterQueryName.NamingScheme(clusterSet, settings.zonal()))
+        return ClusterQueryName.parse(
+                        labels, new ClusterQueryName.NamingScheme(clusterSet, settings.zonal()))
                 .map(queryName -> lookup.find(queryName, clusterSet))
                 .orElse(NameLookupResult.NXDOMAIN);
     }
@@ -134,7 +146,8 @@ public final class ClusterZoneResponder {
         if (query.type() != RecordType.SRV) {
             return answerAddresses(query, zone, targets);
         }
-        TargetRecordFactory.SrvRecords records = recordFactory(query.name(), zone).srvRecords(targets);
+        TargetRecordFactory.SrvRecords records =
+                recordFactory(query.name(), zone).srvRecords(targets);
         return records.answers().isEmpty()
                 ? noData(query, zone)
                 : positiveAnswer(records.answers(), records.additional());
@@ -145,11 +158,13 @@ public final class ClusterZoneResponder {
         if (type != RecordType.A && type != RecordType.AAAA) {
             return noData(query, zone);
         }
-        List<ResourceRecord> records = recordFactory(query.name(), zone).addressRecords(targets, type);
+        List<ResourceRecord> records =
+                recordFactory(query.name(), zone).addressRecords(targets, type);
         return records.isEmpty() ? noData(query, zone) : positiveAnswer(records, List.of());
     }
 
-    private Reply answerExternalName(Query query, DomainName zone, NameLookupResult.Alias alias, TargetResolver resolver) {
+    private Reply answerExternalName(
+            Query query, DomainName zone, NameLookupResult.Alias alias, TargetResolver resolver) {
         int type = query.type();
         if (type == RecordType.CNAME) {
             return ExternalNameResolver.target(alias)
@@ -161,16 +176,19 @@ public final class ClusterZoneResponder {
             return noData(query, zone);
         }
         var chain =
-                new ExternalNameResolver(settings, zone, type, name -> find(name.labelsBelow(zone), zone));
+                new ExternalNameResolver(
+                        settings, zone, type, name -> find(name.labelsBelow(zone), zone));
         ExternalNameResolver.CnameChain found = chain.follow(query.name(), alias, resolver);
         return found.records().isEmpty()
                 ? noData(query, zone)
-                : positiveAnswer(found.records(), List.of()).withFlag(HeaderFlags.TRUNCATED, found.truncated());
+                : positiveAnswer(found.records(), List.of())
+                        .withFlag(HeaderFlags.TRUNCATED, found.truncated());
     }
 
     /**
- * Answers a TXT query. Only {@code dns-version} has a TXT record. Other names get NODATA if they have records of another type, and NXDOMAIN otherwise.
- */
+     * Answers a TXT query. Only {@code dns-version} has a TXT record. Other names get NODATA if
+     * they have records of another type, and NXDOMAIN otherwise.
+     */
     private Reply answerTxt(Query query, DomainName zone, List<String> labels) {
         if (labels.equals(List.of("dns-version"))) {
             return positiveAnswer(

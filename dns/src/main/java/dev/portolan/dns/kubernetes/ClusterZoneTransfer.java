@@ -3,8 +3,8 @@ package dev.portolan.dns.kubernetes;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.IndexedObject.Endpoint;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
-import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
+import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.ResourceRecord;
@@ -16,12 +16,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Lists a cluster zone for AXFR: services, their ports, and the endpoints of headless services. Pod records are not transferred.
+ * Lists a cluster zone for AXFR: services, their ports, and the endpoints of headless services. Pod
+ * records are not transferred.
  */
 record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, DomainName zone) {
-    /**
- * Returns the records of all exposed services. The caller adds the SOA and NS records.
- */
+    /** Returns the records of all exposed services. The caller adds the SOA and NS records. */
     List<ResourceRecord> serviceRecords() {
         boolean clusterSet = settings.isClusterSet(zone);
         var lookup = new ClusterNameLookup(settings, index);
@@ -37,7 +36,9 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
                         .ifPresent(target ->
                                 records.add(
                                         ResourceRecord.name(
-                                                name(ClusterNameLookup.serviceLabels(service.name())),
+                                                name(
+                                                        ClusterNameLookup.serviceLabels(
+                                                                service.name())),
                                                 RecordType.CNAME,
                                                 settings.ttl(),
                                                 target)));
@@ -63,7 +64,8 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
         }
     }
 
-    private void addHeadlessService(ServiceName name, boolean clusterSet, List<ResourceRecord> records) {
+    private void addHeadlessService(
+            ServiceName name, boolean clusterSet, List<ResourceRecord> records) {
         DomainName owner = name(ClusterNameLookup.serviceLabels(name));
         for (EndpointSlice slice :
                 clusterSet ? index.importedEndpoints(name) : index.endpoints(name)) {
@@ -83,9 +85,7 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
         }
     }
 
-    /**
- * Adds the {@code _PORT._PROTOCOL} SRV record. Unnamed ports have none.
- */
+    /** Adds the {@code _PORT._PROTOCOL} SRV record. Unnamed ports have none. */
     private void addNamedPort(
             DomainName service,
             int weight,

@@ -11,21 +11,26 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Resolves an ExternalName service by following its CNAME chain to address records. A chain that ends inside the zone without an address yields no records. A CNAME that leaves the zone is always returned, followed by the answer for its target.
+ * Resolves an ExternalName service by following its CNAME chain to address records. A chain that
+ * ends inside the zone without an address yields no records. A CNAME that leaves the zone is always
+ * returned, followed by the answer for its target.
+ *
  * @param type the query type, A or AAAA
  * @param lookup looks up a name inside the zone
  */
 record ExternalNameResolver(
-        ClusterDnsSettings settings, DomainName zone, int type, Function<DomainName, NameLookupResult> lookup) {
-    /**
- * The limit that ends CNAME loops. A longer chain yields no records.
- */
+        ClusterDnsSettings settings,
+        DomainName zone,
+        int type,
+        Function<DomainName, NameLookupResult> lookup) {
+    /** The limit that ends CNAME loops. A longer chain yields no records. */
     private static final int MAX_CHAIN_LENGTH = 8;
 
     /**
- * CNAME records in chain order, followed by the addresses of the last target.
- * @param truncated whether the response for a target outside the zone was truncated
- */
+     * CNAME records in chain order, followed by the addresses of the last target.
+     *
+     * @param truncated whether the response for a target outside the zone was truncated
+     */
     record CnameChain(List<ResourceRecord> records, boolean truncated) {
         private static final CnameChain NONE = new CnameChain(List.of(), false);
 
@@ -38,8 +43,8 @@ record ExternalNameResolver(
     }
 
     /**
- * Parses the service's {@code externalName}. Returns empty if it is not a valid domain name.
- */
+     * Parses the service's {@code externalName}. Returns empty if it is not a valid domain name.
+     */
     static Optional<DomainName> target(NameLookupResult.Alias alias) {
         try {
             return Optional.of(DomainName.parse(alias.name()));
@@ -48,12 +53,18 @@ record ExternalNameResolver(
         }
     }
 
-    CnameChain follow(DomainName owner, NameLookupResult.Alias alias, ClusterZoneResponder.TargetResolver resolver) {
+    CnameChain follow(
+            DomainName owner,
+            NameLookupResult.Alias alias,
+            ClusterZoneResponder.TargetResolver resolver) {
         return follow(owner, alias, resolver, 1);
     }
 
     private CnameChain follow(
-            DomainName owner, NameLookupResult.Alias alias, ClusterZoneResponder.TargetResolver resolver, int chainLength) {
+            DomainName owner,
+            NameLookupResult.Alias alias,
+            ClusterZoneResponder.TargetResolver resolver,
+            int chainLength) {
         Optional<DomainName> target = target(alias);
         if (target.isEmpty() || target.get().isWithin(owner) || chainLength > MAX_CHAIN_LENGTH) {
             return CnameChain.NONE;
@@ -83,7 +94,8 @@ record ExternalNameResolver(
         };
     }
 
-    private CnameChain resolveExternally(DomainName name, ClusterZoneResponder.TargetResolver resolver) {
+    private CnameChain resolveExternally(
+            DomainName name, ClusterZoneResponder.TargetResolver resolver) {
         Reply reply = resolver.resolve(name, type);
         return new CnameChain(reply.answers(), reply.truncated());
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Answers queries for the external addresses of Services, as CoreDNS's {@code k8s_external} does.
- * 
+ *
  * <pre>
  * SERVICE.NAMESPACE.ZONE                   external IPs and load balancer addresses
  * _PORT._PROTOCOL.SERVICE.NAMESPACE.ZONE   SRV records
@@ -35,10 +35,11 @@ public final class ExternalZoneResponder {
     private final String source;
 
     /**
- * The options of the {@code k8s_external} directive.
- * @param apex the APEX label in this server's name, {@code ns1.APEX.ZONE}
- * @param headless whether to serve the endpoints of headless services
- */
+     * The options of the {@code k8s_external} directive.
+     *
+     * @param apex the APEX label in this server's name, {@code ns1.APEX.ZONE}
+     * @param headless whether to serve the endpoints of headless services
+     */
     public record Settings(List<DomainName> zones, String apex, int ttlSeconds, boolean headless) {
         public Settings {
             zones = List.copyOf(zones);
@@ -46,9 +47,10 @@ public final class ExternalZoneResponder {
     }
 
     /**
- * Creates a responder for the cluster's current index.
- * @param source the plugin name, for metrics and logs
- */
+     * Creates a responder for the cluster's current index.
+     *
+     * @param source the plugin name, for metrics and logs
+     */
     public ExternalZoneResponder(Settings settings, ServedCluster cluster, String source) {
         this.settings = settings;
         this.cluster = cluster;
@@ -57,10 +59,12 @@ public final class ExternalZoneResponder {
     }
 
     /**
- * Returns the response to a query.
- * @param zone the configured zone that contains the query name
- */
-    public Reply answer(Query query, DomainName zone, ClusterZoneResponder.TargetResolver resolver) {
+     * Returns the response to a query.
+     *
+     * @param zone the configured zone that contains the query name
+     */
+    public Reply answer(
+            Query query, DomainName zone, ClusterZoneResponder.TargetResolver resolver) {
         if (query.type() == RecordType.AXFR || query.type() == RecordType.IXFR) {
             return Reply.failure(ResponseCode.REFUSED, source, "");
         }
@@ -84,9 +88,11 @@ public final class ExternalZoneResponder {
         return switch (query.type()) {
             case RecordType.SOA -> positiveAnswer(List.of(soa(query, zone)), List.of());
             case RecordType.NS -> {
-                DomainName server = DomainName.below(query.name(), NAME_SERVER_LABEL, settings.apex());
+                DomainName server =
+                        DomainName.below(query.name(), NAME_SERVER_LABEL, settings.apex());
                 var record =
-                        ResourceRecord.name(query.name(), RecordType.NS, settings.ttlSeconds(), server);
+                        ResourceRecord.name(
+                                query.name(), RecordType.NS, settings.ttlSeconds(), server);
                 yield positiveAnswer(List.of(record), serverAddresses(server));
             }
             default -> negativeAnswer(query, zone, ResponseCode.NOERROR);
@@ -112,7 +118,9 @@ public final class ExternalZoneResponder {
     private List<ResourceRecord> serverAddresses(DomainName owner) {
         return new ClusterNameServers(cluster.settings(), index, cluster.own())
                 .externalAddresses().stream()
-                        .map(ip -> ResourceRecord.address(owner, settings.ttlSeconds(), ip.getAddress()))
+                        .map(ip ->
+                                ResourceRecord.address(
+                                        owner, settings.ttlSeconds(), ip.getAddress()))
                         .toList();
     }
 
@@ -142,11 +150,16 @@ public final class ExternalZoneResponder {
     }
 
     /**
- * Answers a query for a namespace or a name below it.
- * @param labels rightmost first: namespace, service, then optionally an endpoint, or a protocol and a port
- */
+     * Answers a query for a namespace or a name below it.
+     *
+     * @param labels rightmost first: namespace, service, then optionally an endpoint, or a protocol
+     *     and a port
+     */
     private Reply answerService(
-            Query query, DomainName zone, List<String> labels, ClusterZoneResponder.TargetResolver resolver) {
+            Query query,
+            DomainName zone,
+            List<String> labels,
+            ClusterZoneResponder.TargetResolver resolver) {
         var lookup = new ClusterNameLookup(cluster.settings(), index);
         if (labels.size() > 4 || !lookup.hasNamespace(labels.getFirst())) {
             return negativeAnswer(query, zone, ResponseCode.NXDOMAIN);
@@ -166,10 +179,14 @@ public final class ExternalZoneResponder {
     }
 
     private Reply answerFromTargets(
-            Query query, DomainName zone, ExternalTargets found, ClusterZoneResponder.TargetResolver resolver) {
+            Query query,
+            DomainName zone,
+            ExternalTargets found,
+            ClusterZoneResponder.TargetResolver resolver) {
         int type = query.type();
         var records =
-                new TargetRecordFactory(query.name(), query.name().suffixLike(zone), settings.ttlSeconds());
+                new TargetRecordFactory(
+                        query.name(), query.name().suffixLike(zone), settings.ttlSeconds());
         List<ResourceRecord> answers = new ArrayList<>();
         List<ResourceRecord> additional = List.of();
         if (type == RecordType.SRV) {
@@ -185,7 +202,10 @@ public final class ExternalZoneResponder {
                     .forEach(name -> {
                         answers.add(
                                 ResourceRecord.name(
-                                        query.name(), RecordType.CNAME, settings.ttlSeconds(), name));
+                                        query.name(),
+                                        RecordType.CNAME,
+                                        settings.ttlSeconds(),
+                                        name));
                         answers.addAll(resolver.resolve(name, type).answers());
                     });
         }

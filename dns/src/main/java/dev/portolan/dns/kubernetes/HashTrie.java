@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A persistent map, implemented as a hash array mapped trie (Bagwell, <i>Ideal Hash Trees</i>, 2001). An update copies only the few small arrays on the path to the key.
+ * A persistent map, implemented as a hash array mapped trie (Bagwell, <i>Ideal Hash Trees</i>,
+ * 2001). An update copies only the few small arrays on the path to the key.
  */
 final class HashTrie<K, V> {
     private static final int BITS_PER_LEVEL = 5;
@@ -26,18 +27,17 @@ final class HashTrie<K, V> {
     private sealed interface Node<K, V> {}
 
     /**
- * An inner node with up to 32 children, selected by five bits of the hash.
- * @param bitmap one bit per occupied slot; {@code nodes} holds the children in bit order
- */
+     * An inner node with up to 32 children, selected by five bits of the hash.
+     *
+     * @param bitmap one bit per occupied slot; {@code nodes} holds the children in bit order
+     */
     private record Branch<K, V>(int bitmap, List<Node<K, V>> nodes) implements Node<K, V> {
         int position(int bit) {
             return Integer.bitCount(bitmap & (bit - 1));
         }
     }
 
-    /**
- * The entries that share a hash. There is more than one only after a collision.
- */
+    /** The entries that share a hash. There is more than one only after a collision. */
     private record Leaf<K, V>(int hash, List<Entry<K, V>> entries) implements Node<K, V> {
         @Nullable V get(K key) {
             for (Entry<K, V> entry : entries) {
@@ -49,8 +49,8 @@ final class HashTrie<K, V> {
         }
 
         /**
- * Returns a copy with the key set to {@code value}, or removed if {@code value} is null.
- */
+         * Returns a copy with the key set to {@code value}, or removed if {@code value} is null.
+         */
         Leaf<K, V> with(K key, @Nullable V value) {
             List<Entry<K, V>> changed = new ArrayList<>(entries.size() + 1);
             for (Entry<K, V> entry : entries) {
@@ -80,9 +80,7 @@ final class HashTrie<K, V> {
         return node instanceof Leaf<K, V> leaf && leaf.hash() == hash ? leaf.get(key) : null;
     }
 
-    /**
- * Visits every value in unspecified order.
- */
+    /** Visits every value in unspecified order. */
     void forEach(Consumer<V> action) {
         forEach(root, action);
     }
@@ -131,9 +129,7 @@ final class HashTrie<K, V> {
         return new Branch<>(branch.bitmap(), List.copyOf(nodes));
     }
 
-    /**
- * Moves a leaf one level down, so that a key with a different hash can become its sibling.
- */
+    /** Moves a leaf one level down, so that a key with a different hash can become its sibling. */
     private static <K, V> Branch<K, V> wrapInBranch(Leaf<K, V> leaf, int shift) {
         return new Branch<>(bit(leaf.hash(), shift), List.of(leaf));
     }
@@ -149,9 +145,7 @@ final class HashTrie<K, V> {
         return 1 << (hash >>> shift & MASK);
     }
 
-    /**
- * Mixes the hash code, because IP addresses and short names differ in only a few bits.
- */
+    /** Mixes the hash code, because IP addresses and short names differ in only a few bits. */
     private static int hash(Object key) {
         int hash = key.hashCode() * 0x9E3779B9;
         return hash ^ hash >>> 15;

@@ -13,46 +13,39 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A Kubernetes object reduced to the fields that DNS needs. The index may hold a hundred thousand of them, so size matters.
+ * A Kubernetes object reduced to the fields that DNS needs. The index may hold a hundred thousand
+ * of them, so size matters.
  */
 public sealed interface IndexedObject {
     /**
- * The placeholder port of a service that declares none. Such a service has address records but no SRV records.
- */
+     * The placeholder port of a service that declares none. Such a service has address records but
+     * no SRV records.
+     */
     ServicePort NO_PORT = new ServicePort("", "", -1);
 
     ResourceKey key();
 
-    /**
- * Returns the keys under which the object is indexed.
- */
+    /** Returns the keys under which the object is indexed. */
     List<ClusterIndexKey> indexKeys();
 
-    /**
- * The kinds of service that DNS treats differently.
- */
+    /** The kinds of service that DNS treats differently. */
     enum ServiceKind {
-        /**
- * Resolves to a virtual IP.
- */
+        /** Resolves to a virtual IP. */
         CLUSTER_IP,
-        /**
- * Resolves to the addresses of its endpoints.
- */
+        /** Resolves to the addresses of its endpoints. */
         HEADLESS,
-        /**
- * Resolves to a CNAME record.
- */
+        /** Resolves to a CNAME record. */
         EXTERNAL_NAME
     }
 
     /**
- * A Service or a ServiceImport.
- * @param addresses the virtual IPs; empty for a headless service
- * @param ports never empty, see {@link #NO_PORT}
- * @param externalName the CNAME target of an ExternalName service, otherwise empty
- * @param outside the external IPs, and the IPs or host names of load balancers
- */
+     * A Service or a ServiceImport.
+     *
+     * @param addresses the virtual IPs; empty for a headless service
+     * @param ports never empty, see {@link #NO_PORT}
+     * @param externalName the CNAME target of an ExternalName service, otherwise empty
+     * @param outside the external IPs, and the IPs or host names of load balancers
+     */
     record Service(
             ResourceKey key,
             ServiceKind reach,
@@ -78,7 +71,8 @@ public sealed interface IndexedObject {
         @Override
         public List<ClusterIndexKey> indexKeys() {
             List<ClusterIndexKey> indexKeys = new ArrayList<>();
-            indexKeys.add(new ClusterIndexKey(isImport() ? IndexType.IMPORT : IndexType.SERVICE, name()));
+            indexKeys.add(
+                    new ClusterIndexKey(isImport() ? IndexType.IMPORT : IndexType.SERVICE, name()));
             if (reach == ServiceKind.EXTERNAL_NAME) {
                 indexKeys.add(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, ""));
             }
@@ -90,19 +84,21 @@ public sealed interface IndexedObject {
             }
             for (String address : outside) {
                 ClusterIpParser.parse(address)
-                        .ifPresent(ip -> indexKeys.add(new ClusterIndexKey(IndexType.EXTERNAL_ADDRESS, ip)));
+                        .ifPresent(ip ->
+                                indexKeys.add(new ClusterIndexKey(IndexType.EXTERNAL_ADDRESS, ip)));
             }
             return indexKeys;
         }
     }
 
     /**
- * An EndpointSlice with only its ready endpoints.
- * @param service the local Service that owns the slice, if any
- * @param imported the ServiceImport that owns the slice, if any
- * @param cluster the source cluster of an imported slice, otherwise empty
- * @param ports never empty, see {@link #NO_PORT}
- */
+     * An EndpointSlice with only its ready endpoints.
+     *
+     * @param service the local Service that owns the slice, if any
+     * @param imported the ServiceImport that owns the slice, if any
+     * @param cluster the source cluster of an imported slice, otherwise empty
+     * @param ports never empty, see {@link #NO_PORT}
+     */
     record EndpointSlice(
             ResourceKey key,
             Optional<ServiceName> service,
@@ -119,8 +115,10 @@ public sealed interface IndexedObject {
         @Override
         public List<ClusterIndexKey> indexKeys() {
             List<ClusterIndexKey> indexKeys = new ArrayList<>(endpoints.size() + 2);
-            service.ifPresent(name -> indexKeys.add(new ClusterIndexKey(IndexType.ENDPOINTS, name)));
-            imported.ifPresent(name -> indexKeys.add(new ClusterIndexKey(IndexType.IMPORTED_ENDPOINTS, name)));
+            service.ifPresent(
+                    name -> indexKeys.add(new ClusterIndexKey(IndexType.ENDPOINTS, name)));
+            imported.ifPresent(
+                    name -> indexKeys.add(new ClusterIndexKey(IndexType.IMPORTED_ENDPOINTS, name)));
             for (Endpoint endpoint : endpoints) {
                 indexKeys.add(new ClusterIndexKey(IndexType.ENDPOINT_ADDRESS, endpoint.address()));
             }
@@ -129,19 +127,21 @@ public sealed interface IndexedObject {
     }
 
     /**
- * One address of an endpoint.
- * @param text the address as written in the slice
- * @param hostname the endpoint's hostname, or empty
- * @param pod the name of the target pod, or empty
- * @param zone the topology zone, or empty
- */
+     * One address of an endpoint.
+     *
+     * @param text the address as written in the slice
+     * @param hostname the endpoint's hostname, or empty
+     * @param pod the name of the target pod, or empty
+     * @param zone the topology zone, or empty
+     */
     record Endpoint(InetAddress address, String text, String hostname, String pod, String zone) {
         private static final int MAX_LABEL_LENGTH = 63;
 
         /**
- * Returns the endpoint's DNS label: its hostname if set, otherwise its dashed address.
- * @param usePodNames whether to prefer the pod name to the dashed address
- */
+         * Returns the endpoint's DNS label: its hostname if set, otherwise its dashed address.
+         *
+         * @param usePodNames whether to prefer the pod name to the dashed address
+         */
         String label(boolean usePodNames) {
             if (!hostname.isEmpty()) {
                 return hostname;
@@ -152,9 +152,7 @@ public sealed interface IndexedObject {
         }
     }
 
-    /**
- * A pod with an IP address.
- */
+    /** A pod with an IP address. */
     record Pod(ResourceKey key, InetAddress address, Map<String, String> labels)
             implements IndexedObject {
         public Pod {

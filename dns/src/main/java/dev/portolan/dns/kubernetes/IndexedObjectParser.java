@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.IndexedObject.Endpoint;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
-import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
+import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -23,23 +23,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Extracts the fields that DNS needs from Services, ServiceImports, EndpointSlices, Pods and Namespaces.
+ * Extracts the fields that DNS needs from Services, ServiceImports, EndpointSlices, Pods and
+ * Namespaces.
  */
 public final class IndexedObjectParser {
     public static final ResourceType SERVICE_IMPORTS =
             new ResourceType(ResourceType.MCS_GROUP, "serviceimports");
 
-    /**
- * The label that names the service of an imported EndpointSlice.
- */
+    /** The label that names the service of an imported EndpointSlice. */
     public static final String IMPORTED_SERVICE_LABEL = "multicluster.kubernetes.io/service-name";
 
     private static final String SERVICE_NAME_LABEL = "kubernetes.io/service-name";
     private static final String SOURCE_CLUSTER_LABEL = "multicluster.kubernetes.io/source-cluster";
 
-    /**
- * The phases in which a pod's IP may already have been assigned to another pod.
- */
+    /** The phases in which a pod's IP may already have been assigned to another pod. */
     private static final Set<String> INACTIVE_POD_PHASES = Set.of("Succeeded", "Failed", "Unknown");
 
     private static final Map<ResourceType, KindParser> PARSERS =
@@ -62,9 +59,7 @@ public final class IndexedObjectParser {
         Optional<IndexedObject> parse(ResourceKey key, Document object);
     }
 
-    /**
- * Parses an object. Returns empty if it does not affect DNS, such as a pod without an IP.
- */
+    /** Parses an object. Returns empty if it does not affect DNS, such as a pod without an IP. */
     public static Optional<IndexedObject> parse(ResourceType type, Document object) {
         KindParser parser = PARSERS.get(type);
         return parser == null ? Optional.empty() : parser.parse(key(type, object), object);
@@ -85,7 +80,8 @@ public final class IndexedObjectParser {
         } else if (clusterIps.getFirst().equals("None")) {
             kind = ServiceKind.HEADLESS;
         }
-        List<String> externalAddresses = new ArrayList<>(strings(document.at("spec", "externalIPs")));
+        List<String> externalAddresses =
+                new ArrayList<>(strings(document.at("spec", "externalIPs")));
         for (JsonNode ingress : document.at("status", "loadBalancer", "ingress")) {
             String address = text(ingress, "ip");
             externalAddresses.add(address.isEmpty() ? text(ingress, "hostname") : address);
@@ -96,7 +92,10 @@ public final class IndexedObjectParser {
                 parseAddresses(clusterIps),
                 parsePorts(document.at("spec", "ports")),
                 document.text("spec", "externalName"),
-                externalAddresses.stream().filter(address -> !address.isEmpty()).distinct().toList());
+                externalAddresses.stream()
+                        .filter(address -> !address.isEmpty())
+                        .distinct()
+                        .toList());
     }
 
     private static Service parseServiceImport(ResourceKey key, Document document) {
@@ -152,7 +151,8 @@ public final class IndexedObjectParser {
                 .map(address -> new IndexedObject.Pod(key, address, document.labels()));
     }
 
-    private static Optional<ServiceName> serviceName(Namespace namespace, @Nullable String service) {
+    private static Optional<ServiceName> serviceName(
+            Namespace namespace, @Nullable String service) {
         return Optional.ofNullable(service).map(name -> new ServiceName(namespace, name));
     }
 
@@ -178,9 +178,7 @@ public final class IndexedObjectParser {
         return strings;
     }
 
-    /**
- * Returns the field's text, or an empty string if the field is missing or null.
- */
+    /** Returns the field's text, or an empty string if the field is missing or null. */
     private static String text(JsonNode node, String field) {
         return node.path(field).asText("");
     }

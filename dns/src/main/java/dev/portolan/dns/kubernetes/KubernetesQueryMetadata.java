@@ -7,15 +7,19 @@ import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * The values that the {@code kubernetes} plugin provides to the {@code metadata} plugin, under CoreDNS's labels. Labels such as {@code kubernetes/namespace} describe the query name. Labels such as {@code kubernetes/client-pod-name} describe the client pod and need {@code pods verified}.
+ * The values that the {@code kubernetes} plugin provides to the {@code metadata} plugin, under
+ * CoreDNS's labels. Labels such as {@code kubernetes/namespace} describe the query name. Labels
+ * such as {@code kubernetes/client-pod-name} describe the client pod and need {@code pods
+ * verified}.
  */
 public record KubernetesQueryMetadata(ServedCluster cluster, DomainName name, InetAddress client) {
     private static final String PREFIX = "kubernetes/";
     private static final String CLIENT_LABEL = "client-label/";
 
     /**
- * Returns a label's value, or empty if the label belongs to another plugin or does not apply to this query.
- */
+     * Returns a label's value, or empty if the label belongs to another plugin or does not apply to
+     * this query.
+     */
     public Optional<String> value(String label) {
         if (!label.startsWith(PREFIX)) {
             return Optional.empty();
@@ -32,8 +36,7 @@ public record KubernetesQueryMetadata(ServedCluster cluster, DomainName name, In
             default ->
                     key.startsWith(CLIENT_LABEL)
                             ? pod.map(Pod::labels)
-                                    .map(labels ->
-                                            labels.get(key.substring(CLIENT_LABEL.length())))
+                                    .map(labels -> labels.get(key.substring(CLIENT_LABEL.length())))
                             : Optional.empty();
         };
     }
@@ -50,9 +53,7 @@ public record KubernetesQueryMetadata(ServedCluster cluster, DomainName name, In
                         name.labelsBelow(zone.get()),
                         new ClusterQueryName.NamingScheme(clusterSet, settings.zonal()));
         if (parsed.isEmpty()) {
-            return key.equals("parse-error")
-                    ? Optional.of("invalid query name")
-                    : Optional.empty();
+            return key.equals("parse-error") ? Optional.of("invalid query name") : Optional.empty();
         }
         ClusterQueryName parts = parsed.get();
         return switch (key) {

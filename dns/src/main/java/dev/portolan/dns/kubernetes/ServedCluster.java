@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster that a server block's {@code kubernetes} plugin serves. Shared with {@code autopath} and {@code k8s_external}.
+ * The cluster that a server block's {@code kubernetes} plugin serves. Shared with {@code autopath}
+ * and {@code k8s_external}.
+ *
  * @param own the IP addresses of this host or pod
  */
-public record ServedCluster(ClusterDnsSettings settings, ClusterIndexUpdater feed, List<InetAddress> own) {
+public record ServedCluster(
+        ClusterDnsSettings settings, ClusterIndexUpdater feed, List<InetAddress> own) {
     public ServedCluster {
         own = List.copyOf(own);
     }
 
-    /**
- * Returns the most specific served zone that contains {@code name}.
- */
+    /** Returns the most specific served zone that contains {@code name}. */
     public Optional<DomainName> zoneOf(DomainName name) {
         return longestMatchingZone(settings.zones(), name);
     }
 
-    /**
- * Returns the most specific of the given zones that contains {@code name}.
- */
-    public static Optional<DomainName> longestMatchingZone(List<DomainName> zones, DomainName name) {
+    /** Returns the most specific of the given zones that contains {@code name}. */
+    public static Optional<DomainName> longestMatchingZone(
+            List<DomainName> zones, DomainName name) {
         DomainName best = null;
         for (DomainName zone : zones) {
             if ((best == null || zone.length() > best.length()) && name.isWithin(zone)) {
@@ -37,8 +37,9 @@ public record ServedCluster(ClusterDnsSettings settings, ClusterIndexUpdater fee
     }
 
     /**
- * Returns the search domains that the kubelet configures for the client pod, in order. Returns an empty list if the client is not a known pod or the name is outside the served zones.
- */
+     * Returns the search domains that the kubelet configures for the client pod, in order. Returns
+     * an empty list if the client is not a known pod or the name is outside the served zones.
+     */
     public List<DomainName> searchPath(InetAddress client, DomainName name) {
         Optional<DomainName> zone = zoneOf(name);
         if (zone.isEmpty()) {
@@ -55,9 +56,7 @@ public record ServedCluster(ClusterDnsSettings settings, ClusterIndexUpdater fee
         return path;
     }
 
-    /**
- * Returns a pod with the address. Pods are indexed only with {@code pods verified}.
- */
+    /** Returns a pod with the address. Pods are indexed only with {@code pods verified}. */
     Optional<IndexedObject.Pod> podWithIp(InetAddress address) {
         return feed.index().podsWithIp(address).stream().findFirst();
     }

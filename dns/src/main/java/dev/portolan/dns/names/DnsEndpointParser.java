@@ -20,9 +20,7 @@ import java.util.regex.Pattern;
  * Parses the entries of a DNSEndpoint, whose targets are in zone file syntax (RFC 1035 §5). Pure.
  */
 public final class DnsEndpointParser {
-    /**
- * The default of ExternalDNS.
- */
+    /** The default of ExternalDNS. */
     private static final long DEFAULT_TTL_SECONDS = 300;
 
     private static final int MAX_STRING_BYTES = 255;

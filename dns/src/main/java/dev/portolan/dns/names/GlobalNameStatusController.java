@@ -37,16 +37,12 @@ public final class GlobalNameStatusController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GlobalNameStatusController.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /**
- * The write limit per namespace and pass, so that one namespace cannot starve the others.
- */
+    /** The write limit per namespace and pass, so that one namespace cannot starve the others. */
     private static final int MAX_WRITES_PER_NAMESPACE = 100;
 
     private record Status(long observedGeneration, List<Condition> conditions) {}
 
-    /**
- * The inputs that determine an object's status.
- */
+    /** The inputs that determine an object's status. */
     private record StatusInputs(Revision revision, List<NameRefusal> refusals) {}
 
     private final ResourceStore store;
@@ -57,20 +53,20 @@ public final class GlobalNameStatusController implements AutoCloseable {
     private volatile boolean closed;
 
     /**
- * The inputs for which each object's status is known to be correct. Confined to the controller's thread.
- */
+     * The inputs for which each object's status is known to be correct. Confined to the
+     * controller's thread.
+     */
     private Map<ResourceKey, StatusInputs> upToDate = Map.of();
 
-    private GlobalNameStatusController(ResourceStore store, Leadership leadership, InstantSource clock) {
+    private GlobalNameStatusController(
+            ResourceStore store, Leadership leadership, InstantSource clock) {
         this.store = store;
         this.validator = new GlobalNameValidator(store);
         this.leadership = leadership;
         this.clock = clock;
     }
 
-    /**
- * Starts the controller on its own thread.
- */
+    /** Starts the controller on its own thread. */
     public static GlobalNameStatusController start(
             ResourceStore store, Leadership leadership, InstantSource clock) {
         var controller = new GlobalNameStatusController(store, leadership, clock);
@@ -144,7 +140,9 @@ public final class GlobalNameStatusController implements AutoCloseable {
             StoredObject object, List<NameRefusal> refusals, Instant now) {
         Document content = object.content();
         List<NameRefusal> problems =
-                refusals.isEmpty() ? GlobalNameValidator.syntaxErrors(object.key(), content) : refusals;
+                refusals.isEmpty()
+                        ? GlobalNameValidator.syntaxErrors(object.key(), content)
+                        : refusals;
         Condition accepted =
                 Condition.of(
                         "Accepted",

@@ -26,9 +26,7 @@ public final class GlobalNameValidator {
     private final GlobalNamesBuilder builder = new GlobalNamesBuilder();
     private Map<ResourceKey, Revision> revisions = Map.of();
 
-    /**
- * The stored objects, and the DNS names built from them.
- */
+    /** The stored objects, and the DNS names built from them. */
     record Snapshot(GlobalNames names, List<StoredObject> objects) {}
 
     public GlobalNameValidator(ResourceStore store) {
@@ -37,7 +35,8 @@ public final class GlobalNameValidator {
 
     /**
      * Returns the reasons to refuse a new version of a GlobalName or DNSEndpoint. Two concurrent
-     * writes can both pass; then the older object wins, and {@link GlobalNameStatusController} marks the other.
+     * writes can both pass; then the older object wins, and {@link GlobalNameStatusController}
+     * marks the other.
      *
      * @throws dev.portolan.model.resource.DocumentException if the object is unreadable
      * @throws dev.portolan.model.resource.StoreException if the store cannot be read
@@ -50,8 +49,8 @@ public final class GlobalNameValidator {
     /** Lists the objects, and parses the ones that changed since the last call. */
     synchronized Snapshot snapshot() {
         List<StoredObject> objects = new ArrayList<>();
-        GlobalNamesBuilder.TYPES.forEach(
-                type -> objects.addAll(store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items()));
+        GlobalNamesBuilder.TYPES.forEach(type ->
+                objects.addAll(store.list(type, Namespace.NONE, ReadConsistency.LOCAL).items()));
         Map<ResourceKey, Revision> current = new HashMap<>();
         for (StoredObject object : objects) {
             current.put(object.key(), object.revision());

@@ -60,7 +60,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The available plugins, in CoreDNS's chain order. To add one, create its package and list its setup here, at its position in {@link dev.portolan.dns.corefile.KnownDirectives#ORDER}.
+ * The available plugins, in CoreDNS's chain order. To add one, create its package and list its
+ * setup here, at its position in {@link dev.portolan.dns.corefile.KnownDirectives#ORDER}.
  */
 public final class BuiltInDnsPlugins {
     public static final List<PluginSetup> ORDERED =
@@ -123,9 +124,7 @@ public final class BuiltInDnsPlugins {
             ORDERED.stream()
                     .collect(Collectors.toUnmodifiableMap(PluginSetup::name, Function.identity()));
 
-    /**
- * Advice for users of unsupported directives, by directive name.
- */
+    /** Advice for users of unsupported directives, by directive name. */
     private static final Map<String, String> ALTERNATIVES =
             Map.of("on", "use your service manager to run commands at startup or shutdown");
 
@@ -135,9 +134,7 @@ public final class BuiltInDnsPlugins {
         return Optional.ofNullable(BY_NAME.get(name));
     }
 
-    /**
- * Returns the error message for a CoreDNS directive that Portolan does not support.
- */
+    /** Returns the error message for a CoreDNS directive that Portolan does not support. */
     public static String unsupportedMessage(String name) {
         String alternative = ALTERNATIVES.get(name);
         return "plugin/"

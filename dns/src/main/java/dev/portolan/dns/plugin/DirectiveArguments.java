@@ -5,22 +5,21 @@ import com.google.re2j.PatternSyntaxException;
 
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
 /**
- * Parsers for common types of directive arguments. Each throws a {@link CorefileException} with the file and line of an invalid token.
+ * Parsers for common types of directive arguments. Each throws a {@link CorefileException} with the
+ * file and line of an invalid token.
  */
 public final class DirectiveArguments {
     private static final int MAX_PATTERN_LENGTH = 10_000;
 
-    /**
- * The character that decoders substitute for invalid UTF-8.
- */
+    /** The character that decoders substitute for invalid UTF-8. */
     private static final char REPLACEMENT_CHARACTER = '\ufffd';
 
     private DirectiveArguments() {}
@@ -33,9 +32,7 @@ public final class DirectiveArguments {
         }
     }
 
-    /**
- * Parses an argument of {@code line} as a duration greater than zero.
- */
+    /** Parses an argument of {@code line} as a duration greater than zero. */
     public static Duration positiveDuration(Directive line, CorefileToken token) {
         Duration duration = duration(token);
         if (!duration.isPositive()) {
@@ -44,9 +41,7 @@ public final class DirectiveArguments {
         return duration;
     }
 
-    /**
- * Parses an integer from {@code min} to {@code max}, inclusive.
- */
+    /** Parses an integer from {@code min} to {@code max}, inclusive. */
     public static int integer(CorefileToken token, int min, int max) {
         try {
             int number = Integer.parseInt(token.text());
@@ -60,8 +55,9 @@ public final class DirectiveArguments {
     }
 
     /**
- * Parses a network such as {@code 10.0.0.0/8}. An address without a prefix length is a single host.
- */
+     * Parses a network such as {@code 10.0.0.0/8}. An address without a prefix length is a single
+     * host.
+     */
     public static Cidr network(CorefileToken token) {
         String text = token.text();
         int slash = text.indexOf('/');
@@ -76,8 +72,9 @@ public final class DirectiveArguments {
     }
 
     /**
- * Parses a listen address, such as {@code :8080} (all interfaces), {@code localhost:9153} or {@code 127.0.0.1:0}.
- */
+     * Parses a listen address, such as {@code :8080} (all interfaces), {@code localhost:9153} or
+     * {@code 127.0.0.1:0}.
+     */
     public static InetSocketAddress listenAddress(CorefileToken token) {
         String text = token.text();
         int colon = text.lastIndexOf(':');
@@ -101,14 +98,13 @@ public final class DirectiveArguments {
                 "\"" + text + "\" is not an address to listen on such as :8080 or 127.0.0.1:8080");
     }
 
-    /**
- * Compiles an RE2 regular expression, which matches in linear time.
- */
+    /** Compiles an RE2 regular expression, which matches in linear time. */
     public static Pattern pattern(CorefileToken token) {
         String text = token.text();
         if (text.length() > MAX_PATTERN_LENGTH) {
             throw error(
-                    token, "the regular expression is longer than " + MAX_PATTERN_LENGTH + " characters");
+                    token,
+                    "the regular expression is longer than " + MAX_PATTERN_LENGTH + " characters");
         }
         if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
             throw error(token, "\"" + text + "\" is not valid UTF-8");

@@ -1,8 +1,6 @@
 package dev.portolan.dns.plugin;
 
-/**
- * The transport protocol of a query. TLS, HTTPS and gRPC count as TCP.
- */
+/** The transport protocol of a query. TLS, HTTPS and gRPC count as TCP. */
 public enum DnsTransport {
     UDP("udp"),
     TCP("tcp");
@@ -13,9 +11,7 @@ public enum DnsTransport {
         this.label = label;
     }
 
-    /**
- * Returns the name used in metrics and logs.
- */
+    /** Returns the name used in metrics and logs. */
     public String label() {
         return label;
     }

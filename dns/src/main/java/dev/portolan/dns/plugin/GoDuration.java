@@ -33,9 +33,10 @@ public final class GoDuration {
     private GoDuration() {}
 
     /**
- * Parses a non-negative duration.
- * @throws IllegalArgumentException if {@code text} is invalid
- */
+     * Parses a non-negative duration.
+     *
+     * @throws IllegalArgumentException if {@code text} is invalid
+     */
     public static Duration parse(String text) {
         if (text.equals("0")) {
             return Duration.ZERO;
@@ -47,7 +48,9 @@ public final class GoDuration {
         double nanos = 0;
         Matcher part = COMPONENT.matcher(text);
         while (part.find()) {
-            nanos += Double.parseDouble(part.group(1)) * NANOS_PER_UNIT.getOrDefault(part.group(2), 0L);
+            nanos +=
+                    Double.parseDouble(part.group(1))
+                            * NANOS_PER_UNIT.getOrDefault(part.group(2), 0L);
         }
         return Duration.ofNanos(Math.round(nanos));
     }

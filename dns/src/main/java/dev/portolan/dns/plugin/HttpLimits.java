@@ -7,6 +7,7 @@ import java.util.Set;
 
 /**
  * The concurrency limits of an HTTPS or gRPC listener.
+ *
  * @param maxConnections the maximum number of connections; 0 for no limit
  * @param maxStreams the maximum number of concurrent streams per HTTP/2 connection; 0 for no limit
  */
@@ -15,9 +16,10 @@ public record HttpLimits(int maxConnections, int maxStreams) {
     public static final String MAX_STREAMS = "max_streams";
 
     /**
- * Returns a copy with the limits that a directive sets.
- * @param properties the property names that the directive allows
- */
+     * Returns a copy with the limits that a directive sets.
+     *
+     * @param properties the property names that the directive allows
+     */
     public HttpLimits withOverrides(SetupInput input, Set<String> properties) {
         HttpLimits limits = this;
         Set<String> seen = new HashSet<>();

@@ -2,9 +2,7 @@ package dev.portolan.dns.plugin;
 
 import java.net.InetAddress;
 
-/**
- * A formatter for IP addresses. Compresses IPv6 addresses (RFC 5952) and omits the scope.
- */
+/** A formatter for IP addresses. Compresses IPv6 addresses (RFC 5952) and omits the scope. */
 public final class InetAddressFormat {
     private static final int GROUPS = 8;
 
@@ -24,8 +22,9 @@ public final class InetAddressFormat {
     }
 
     /**
- * Joins the groups, and replaces the first longest run of two or more zero groups with {@code ::}.
- */
+     * Joins the groups, and replaces the first longest run of two or more zero groups with {@code
+     * ::}.
+     */
     private static String formatIpv6(int[] groups) {
         int runStart = GROUPS;
         int runLength = 1;

@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A parser and formatter for IP addresses in Go's syntax, which Corefiles use. IPv4 needs four octets without leading zeros; IPv6 is formatted according to RFC 5952.
+ * A parser and formatter for IP addresses in Go's syntax, which Corefiles use. IPv4 needs four
+ * octets without leading zeros; IPv6 is formatted according to RFC 5952.
  */
 public final class IpLiteral {
     private static final Pattern DOTTED_QUAD =
@@ -14,8 +15,9 @@ public final class IpLiteral {
     private IpLiteral() {}
 
     /**
- * Returns the 4 or 16 address bytes, or empty if {@code text} is invalid or has an IPv6 zone ID.
- */
+     * Returns the 4 or 16 address bytes, or empty if {@code text} is invalid or has an IPv6 zone
+     * ID.
+     */
     public static Optional<byte[]> parse(String text) {
         if (text.contains("%") || !(text.contains(":") || DOTTED_QUAD.matcher(text).matches())) {
             return Optional.empty();
@@ -27,9 +29,7 @@ public final class IpLiteral {
         }
     }
 
-    /**
- * Formats an address, compressing the longest run of zeros in IPv6.
- */
+    /** Formats an address, compressing the longest run of zeros in IPv6. */
     public static String format(byte[] address) {
         if (address.length == 4) {
             return (address[0] & 0xff)

@@ -6,13 +6,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The options of one listen address, shared by all its server blocks. If two blocks set the same option, the later one wins.
+ * The options of one listen address, shared by all its server blocks. If two blocks set the same
+ * option, the later one wins.
+ *
  * @param udpSockets the number of UDP sockets that share the port
  * @param readTimeout the time allowed for the first query on a connection
  * @param writeTimeout the time allowed for a client to read its responses
  * @param idleTimeout the time allowed between queries on a TCP connection
  * @param maxTcpQueries the maximum number of queries per connection; -1 for no limit
- * @param tls the TLS settings for {@code tls://}, {@code https://} and {@code grpc://}; if empty, they use plaintext, as in CoreDNS
+ * @param tls the TLS settings for {@code tls://}, {@code https://} and {@code grpc://}; if empty,
+ *     they use plaintext, as in CoreDNS
  * @param https the limits for {@code https://}
  * @param grpc the limits for {@code grpc://}
  */
@@ -25,9 +28,7 @@ public record ListenerOptions(
         Optional<ReloadingTlsConfig> tls,
         HttpLimits https,
         HttpLimits grpc) {
-    /**
- * The CoreDNS defaults.
- */
+    /** The CoreDNS defaults. */
     public static final ListenerOptions DEFAULT =
             new ListenerOptions(
                     1,
@@ -40,35 +41,63 @@ public record ListenerOptions(
                     new HttpLimits(200, 256));
 
     public ListenerOptions withUdpSockets(int count) {
-        return new ListenerOptions(count, readTimeout, writeTimeout, idleTimeout, maxTcpQueries, tls, https, grpc);
+        return new ListenerOptions(
+                count, readTimeout, writeTimeout, idleTimeout, maxTcpQueries, tls, https, grpc);
     }
 
     public ListenerOptions withReadTimeout(Duration timeout) {
-        return new ListenerOptions(udpSockets, timeout, writeTimeout, idleTimeout, maxTcpQueries, tls, https, grpc);
+        return new ListenerOptions(
+                udpSockets, timeout, writeTimeout, idleTimeout, maxTcpQueries, tls, https, grpc);
     }
 
     public ListenerOptions withWriteTimeout(Duration timeout) {
-        return new ListenerOptions(udpSockets, readTimeout, timeout, idleTimeout, maxTcpQueries, tls, https, grpc);
+        return new ListenerOptions(
+                udpSockets, readTimeout, timeout, idleTimeout, maxTcpQueries, tls, https, grpc);
     }
 
     public ListenerOptions withIdleTimeout(Duration timeout) {
-        return new ListenerOptions(udpSockets, readTimeout, writeTimeout, timeout, maxTcpQueries, tls, https, grpc);
+        return new ListenerOptions(
+                udpSockets, readTimeout, writeTimeout, timeout, maxTcpQueries, tls, https, grpc);
     }
 
     public ListenerOptions withMaxTcpQueries(int count) {
-        return new ListenerOptions(udpSockets, readTimeout, writeTimeout, idleTimeout, count, tls, https, grpc);
+        return new ListenerOptions(
+                udpSockets, readTimeout, writeTimeout, idleTimeout, count, tls, https, grpc);
     }
 
     public ListenerOptions withTls(ReloadingTlsConfig serverTls) {
         return new ListenerOptions(
-                udpSockets, readTimeout, writeTimeout, idleTimeout, maxTcpQueries, Optional.of(serverTls), https, grpc);
+                udpSockets,
+                readTimeout,
+                writeTimeout,
+                idleTimeout,
+                maxTcpQueries,
+                Optional.of(serverTls),
+                https,
+                grpc);
     }
 
     public ListenerOptions withHttps(HttpLimits limits) {
-        return new ListenerOptions(udpSockets, readTimeout, writeTimeout, idleTimeout, maxTcpQueries, tls, limits, grpc);
+        return new ListenerOptions(
+                udpSockets,
+                readTimeout,
+                writeTimeout,
+                idleTimeout,
+                maxTcpQueries,
+                tls,
+                limits,
+                grpc);
     }
 
     public ListenerOptions withGrpc(HttpLimits limits) {
-        return new ListenerOptions(udpSockets, readTimeout, writeTimeout, idleTimeout, maxTcpQueries, tls, https, limits);
+        return new ListenerOptions(
+                udpSockets,
+                readTimeout,
+                writeTimeout,
+                idleTimeout,
+                maxTcpQueries,
+                tls,
+                https,
+                limits);
     }
 }

@@ -5,9 +5,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 
-/**
- * A background task that runs at a fixed delay on a virtual thread until it is closed.
- */
+/** A background task that runs at a fixed delay on a virtual thread until it is closed. */
 public final class PeriodicPluginTask implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeriodicPluginTask.class);
 
@@ -18,10 +16,11 @@ public final class PeriodicPluginTask implements AutoCloseable {
     }
 
     /**
- * Starts a task.
- * @param interval the delay before each run; zero disables the task
- * @param action the work; an exception is logged and does not stop later runs
- */
+     * Starts a task.
+     *
+     * @param interval the delay before each run; zero disables the task
+     * @param action the work; an exception is logged and does not stop later runs
+     */
     public static PeriodicPluginTask every(Duration interval, String name, Runnable action) {
         return new PeriodicPluginTask(
                 Thread.ofVirtual()

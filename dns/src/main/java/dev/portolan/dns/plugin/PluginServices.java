@@ -11,7 +11,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * The process-wide dependencies that are available to plugins.
- * @param externalClientLocation the location assumed for clients outside the networks of all member clusters
+ *
+ * @param externalClientLocation the location assumed for clients outside the networks of all member
+ *     clusters
  * @param kubernetes the source of objects for the {@code kubernetes} plugin
  */
 public record PluginServices(
@@ -21,9 +23,7 @@ public record PluginServices(
         InstantSource clock,
         RandomGenerator random,
         KubernetesSource kubernetes) {
-    /**
- * Creates an instance without access to a Kubernetes cluster.
- */
+    /** Creates an instance without access to a Kubernetes cluster. */
     public PluginServices(
             CatalogSource catalog,
             ClientLocation externalClientLocation,

@@ -2,19 +2,17 @@ package dev.portolan.dns.plugin;
 
 import java.util.Optional;
 
-/**
- * A factory that creates a plugin from its Corefile directive.
- */
+/** A factory that creates a plugin from its Corefile directive. */
 public interface PluginSetup {
-    /**
- * Returns the name of the directive.
- */
+    /** Returns the name of the directive. */
     String name();
 
     /**
- * Parses the directive and creates the plugin.
- * @return the plugin, or empty if the directive only configures the server
- * @throws dev.portolan.dns.corefile.CorefileException if the directive is invalid; the caller adds the plugin name to each message
- */
+     * Parses the directive and creates the plugin.
+     *
+     * @return the plugin, or empty if the directive only configures the server
+     * @throws dev.portolan.dns.corefile.CorefileException if the directive is invalid; the caller
+     *     adds the plugin name to each message
+     */
     Optional<Plugin> setUp(SetupInput input);
 }

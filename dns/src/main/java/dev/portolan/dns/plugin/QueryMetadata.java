@@ -11,12 +11,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The values that plugins attach to a query, under labels such as {@code geoip/country/code}. Values are computed lazily. Not thread-safe.
+ * The values that plugins attach to a query, under labels such as {@code geoip/country/code}.
+ * Values are computed lazily. Not thread-safe.
  */
 public final class QueryMetadata {
-    /**
- * The label that the {@code transfer} plugin sets if the client may transfer the zone.
- */
+    /** The label that the {@code transfer} plugin sets if the client may transfer the zone. */
     public static final String TRANSFER_ALLOWED = "transfer/to";
 
     private @Nullable Map<String, Supplier<String>> values;
@@ -31,22 +30,19 @@ public final class QueryMetadata {
     }
 
     /**
- * Records that the response depends on an internal lookup, which another server block may answer.
- */
+     * Records that the response depends on an internal lookup, which another server block may
+     * answer.
+     */
     public void markSubquery() {
         hasSubquery = true;
     }
 
-    /**
- * Returns true if the response depends on an internal lookup.
- */
+    /** Returns true if the response depends on an internal lookup. */
     public boolean hasSubquery() {
         return hasSubquery;
     }
 
-    /**
- * Adds a fallback source for labels that were not set with {@link #put}.
- */
+    /** Adds a fallback source for labels that were not set with {@link #put}. */
     public void addSource(Function<String, Optional<String>> source) {
         sources = sources.isEmpty() ? List.of(source) : sourcesWith(source);
     }
@@ -58,9 +54,7 @@ public final class QueryMetadata {
         return extended;
     }
 
-    /**
- * Returns a copy for use on another thread.
- */
+    /** Returns a copy for use on another thread. */
     public QueryMetadata copy() {
         var copy = new QueryMetadata();
         if (values != null) {

@@ -6,37 +6,21 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 
-/**
- * CoreDNS's classification of responses.
- */
+/** CoreDNS's classification of responses. */
 public enum ReplyKind {
-    /**
- * NOERROR with answers, or without SOA and NS records.
- */
+    /** NOERROR with answers, or without SOA and NS records. */
     POSITIVE,
-    /**
- * NODATA: the name exists but has no records of the requested type.
- */
+    /** NODATA: the name exists but has no records of the requested type. */
     NO_DATA,
-    /**
- * NXDOMAIN without answer records.
- */
+    /** NXDOMAIN without answer records. */
     NAME_ERROR,
-    /**
- * A referral to other name servers.
- */
+    /** A referral to other name servers. */
     DELEGATION,
-    /**
- * SERVFAIL or NOTIMP.
- */
+    /** SERVFAIL or NOTIMP. */
     SERVER_ERROR,
-    /**
- * Any other error.
- */
+    /** Any other error. */
     OTHER_ERROR,
-    /**
- * A response to a zone transfer or a NOTIFY.
- */
+    /** A response to a zone transfer or a NOTIFY. */
     META;
 
     private static final int OPCODE_QUERY = 0;

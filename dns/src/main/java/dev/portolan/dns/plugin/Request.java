@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /**
  * A DNS query and its context, as passed along the plugin chain.
+ *
  * @param connectionInfo the client and the transport
  * @param zone the zone of the matching server block
  * @param metadata the values that plugins have attached
@@ -17,28 +18,30 @@ import java.util.Optional;
  * @param resolver resolves internal lookups through all server blocks of the listener
  */
 public record Request(
-        Query query, ConnectionInfo connectionInfo, DomainName zone, QueryMetadata metadata, int depth, InternalResolver resolver) {
-    /**
- * The limit on nested internal lookups, which ends CNAME loops.
- */
+        Query query,
+        ConnectionInfo connectionInfo,
+        DomainName zone,
+        QueryMetadata metadata,
+        int depth,
+        InternalResolver resolver) {
+    /** The limit on nested internal lookups, which ends CNAME loops. */
     private static final int MAX_LOOKUP_DEPTH = 10;
 
     /**
- * The addresses and transport of a query.
- * @param client the source address
- * @param local the destination address, as far as it is known
- * @param server the listener label in CoreDNS's format: {@code dns://:53}
- * @param headers the HTTP request headers, if any
- */
+     * The addresses and transport of a query.
+     *
+     * @param client the source address
+     * @param local the destination address, as far as it is known
+     * @param server the listener label in CoreDNS's format: {@code dns://:53}
+     * @param headers the HTTP request headers, if any
+     */
     public record ConnectionInfo(
             InetSocketAddress client,
             InetSocketAddress local,
             DnsTransport transport,
             String server,
             HttpHeaders headers) {
-        /**
- * Creates an instance for a transport other than HTTP.
- */
+        /** Creates an instance for a transport other than HTTP. */
         public ConnectionInfo(
                 InetSocketAddress client,
                 InetSocketAddress local,
@@ -48,9 +51,7 @@ public record Request(
         }
     }
 
-    /**
- * A case-insensitive view of HTTP request headers.
- */
+    /** A case-insensitive view of HTTP request headers. */
     @FunctionalInterface
     public interface HttpHeaders {
         HttpHeaders NONE = name -> Optional.empty();
@@ -58,15 +59,14 @@ public record Request(
         Optional<String> first(String name);
     }
 
-    /**
- * A resolver that routes a plugin's own queries through all server blocks of the listener.
- */
+    /** A resolver that routes a plugin's own queries through all server blocks of the listener. */
     @FunctionalInterface
     public interface InternalResolver {
         Reply resolve(Query query, ConnectionInfo connectionInfo, int depth);
 
         InternalResolver REFUSE_ALL =
-                (query, connectionInfo, depth) -> Reply.failure(ResponseCode.REFUSED, "", "no server");
+                (query, connectionInfo, depth) ->
+                        Reply.failure(ResponseCode.REFUSED, "", "no server");
     }
 
     public InetSocketAddress client() {
@@ -77,18 +77,19 @@ public record Request(
         return connectionInfo.transport();
     }
 
-    /**
- * Returns the listener label, such as {@code dns://:53}.
- */
+    /** Returns the listener label, such as {@code dns://:53}. */
     public String server() {
         return connectionInfo.server();
     }
 
-    /**
- * Returns a copy with another client address, and without metadata or HTTP headers.
- */
+    /** Returns a copy with another client address, and without metadata or HTTP headers. */
     public Request withClient(InetSocketAddress newClient) {
-        var newConnection = new ConnectionInfo(newClient, connectionInfo.local(), connectionInfo.transport(), connectionInfo.server());
+        var newConnection =
+                new ConnectionInfo(
+                        newClient,
+                        connectionInfo.local(),
+                        connectionInfo.transport(),
+                        connectionInfo.server());
         return new Request(query, newConnection, zone, new QueryMetadata(), depth, resolver);
     }
 
@@ -97,21 +98,30 @@ public record Request(
     }
 
     /**
- * Returns a copy for a thread that outlives this request. The copy uses TCP, so that the original client's UDP limit does not truncate the response.
- */
+     * Returns a copy for a thread that outlives this request. The copy uses TCP, so that the
+     * original client's UDP limit does not truncate the response.
+     */
     public Request forBackgroundTask() {
         var overTcp =
-                new ConnectionInfo(connectionInfo.client(), connectionInfo.local(), DnsTransport.TCP, connectionInfo.server());
+                new ConnectionInfo(
+                        connectionInfo.client(),
+                        connectionInfo.local(),
+                        DnsTransport.TCP,
+                        connectionInfo.server());
         return new Request(query, overTcp, zone, metadata.copy(), depth, resolver);
     }
 
     /**
- * Resolves another name, such as a CNAME target, through the whole server as if the client had queried it.
- */
+     * Resolves another name, such as a CNAME target, through the whole server as if the client had
+     * queried it.
+     */
     public Reply lookup(DomainName name, int type) {
         metadata.markSubquery();
         return depth >= MAX_LOOKUP_DEPTH
-                ? Reply.failure(ResponseCode.SERVFAIL, "", "more than " + MAX_LOOKUP_DEPTH + " nested lookups")
+                ? Reply.failure(
+                        ResponseCode.SERVFAIL,
+                        "",
+                        "more than " + MAX_LOOKUP_DEPTH + " nested lookups")
                 : resolver.resolve(query.withQuestion(name, type), connectionInfo, depth + 1);
     }
 }

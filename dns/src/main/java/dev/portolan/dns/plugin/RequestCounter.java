@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A request counter with CoreDNS's labels: {@code server}, {@code view} and optionally {@code zone}.
+ * A request counter with CoreDNS's labels: {@code server}, {@code view} and optionally {@code
+ * zone}.
  */
 public final class RequestCounter {
     private record ServerAndZone(String server, DomainName zone) {}
@@ -22,10 +23,11 @@ public final class RequestCounter {
     private final Map<ServerAndZone, Counter> byZone = new ConcurrentHashMap<>();
 
     /**
- * Creates a counter.
- * @param view the name of the server block's view
- * @param name the metric name without {@code _total}
- */
+     * Creates a counter.
+     *
+     * @param view the name of the server block's view
+     * @param name the metric name without {@code _total}
+     */
     public RequestCounter(MeterRegistry registry, String view, String name, String description) {
         this.registry = registry;
         this.view = view;
@@ -39,9 +41,10 @@ public final class RequestCounter {
     }
 
     /**
- * Counts a request with a {@code zone} label.
- * @param zone the zone of the matching rule
- */
+     * Counts a request with a {@code zone} label.
+     *
+     * @param zone the zone of the matching rule
+     */
     public void increment(Request request, DomainName zone) {
         byZone.computeIfAbsent(
                         new ServerAndZone(request.server(), zone),

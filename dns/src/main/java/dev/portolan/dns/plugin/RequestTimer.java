@@ -9,9 +9,7 @@ import java.util.stream.IntStream;
  * A factory for timers with CoreDNS's request histogram buckets, which existing dashboards rely on.
  */
 public final class RequestTimer {
-    /**
- * Bucket bounds that double from 0.25 ms to about 8 s.
- */
+    /** Bucket bounds that double from 0.25 ms to about 8 s. */
     private static final Duration[] BUCKETS =
             IntStream.range(0, 16)
                     .mapToObj(i -> Duration.ofNanos(250_000L << i))
@@ -20,9 +18,10 @@ public final class RequestTimer {
     private RequestTimer() {}
 
     /**
- * Returns a timer builder.
- * @param name the metric name without {@code _seconds}
- */
+     * Returns a timer builder.
+     *
+     * @param name the metric name without {@code _seconds}
+     */
     public static Timer.Builder builder(String name) {
         return Timer.builder(name).serviceLevelObjectives(BUCKETS);
     }

@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The options that apply to a whole server block.
+ *
  * @param maxUdpBytes the maximum UDP response size in bytes, even if the client advertises more
  * @param rules decides when TC is set; CoreDNS sets it even if only additional records are omitted
  * @param enabled while false, the block refuses all queries

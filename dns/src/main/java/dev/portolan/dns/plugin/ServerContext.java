@@ -19,9 +19,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The server configuration that plugins contribute during setup: listener options, HTTP endpoints, readiness checks and background tasks. There is one instance per loaded Corefile.
- * 
- * <p>Setup runs on one thread, block by block. The {@code take} methods return a setting of the current block and reset it for the next.
+ * The server configuration that plugins contribute during setup: listener options, HTTP endpoints,
+ * readiness checks and background tasks. There is one instance per loaded Corefile.
+ *
+ * <p>Setup runs on one thread, block by block. The {@code take} methods return a setting of the
+ * current block and reset it for the next.
  */
 public final class ServerContext {
     private Optional<List<String>> bindAddresses = Optional.empty();
@@ -44,9 +46,7 @@ public final class ServerContext {
     private Duration lameduck = Duration.ZERO;
     private volatile boolean stopping;
 
-    /**
- * The response of an HTTP endpoint.
- */
+    /** The response of an HTTP endpoint. */
     public record HttpContent(int status, String contentType, String body) {
         public static HttpContent text(int status, String body) {
             return new HttpContent(status, "text/plain; charset=utf-8", body);
@@ -54,108 +54,89 @@ public final class ServerContext {
     }
 
     /**
- * A plugin's HTTP endpoint, such as {@code /health}.
- * @param address the listen address; port 0 picks a free port
- */
+     * A plugin's HTTP endpoint, such as {@code /health}.
+     *
+     * @param address the listen address; port 0 picks a free port
+     */
     public record HttpEndpoint(
             String plugin, InetSocketAddress address, String path, Supplier<HttpContent> content) {}
 
     /**
- * A server block for one zone on one listener.
- * @param server the listener label
- * @param viewFilter the view name; empty if the block has no view
- * @param plugins the names of the plugins in the chain
- */
-    public record ServedBlock(String server, DomainName zone, String viewFilter, List<String> plugins) {
+     * A server block for one zone on one listener.
+     *
+     * @param server the listener label
+     * @param viewFilter the view name; empty if the block has no view
+     * @param plugins the names of the plugins in the chain
+     */
+    public record ServedBlock(
+            String server, DomainName zone, String viewFilter, List<String> plugins) {
         public ServedBlock {
             plugins = List.copyOf(plugins);
         }
     }
 
-    /**
- * The polling interval for the Corefile, and its maximum random deviation.
- */
+    /** The polling interval for the Corefile, and its maximum random deviation. */
     public record ReloadSchedule(Duration interval, Duration jitter) {}
 
     /**
- * Restricts the current block to these addresses. With an empty list, the block is not served.
- */
+     * Restricts the current block to these addresses. With an empty list, the block is not served.
+     */
     public void bind(List<String> addresses) {
         bindAddresses = Optional.of(List.copyOf(addresses));
     }
 
-    /**
- * Returns the bind addresses of the current block, or an empty list if it is unrestricted.
- */
+    /** Returns the bind addresses of the current block, or an empty list if it is unrestricted. */
     public List<String> bindAddresses() {
         return bindAddresses.orElse(List.of());
     }
 
-    /**
- * Returns and resets the bind addresses of the current block.
- */
+    /** Returns and resets the bind addresses of the current block. */
     public Optional<List<String>> takeBindAddresses() {
         Optional<List<String>> taken = bindAddresses;
         bindAddresses = Optional.empty();
         return taken;
     }
 
-    /**
- * Sets the view name of the current block; empty if it has no view.
- */
+    /** Sets the view name of the current block; empty if it has no view. */
     public void setViewName(String name) {
         viewName = name;
     }
 
-    /**
- * Returns the view name of the current block, for the {@code view} metric label.
- */
+    /** Returns the view name of the current block, for the {@code view} metric label. */
     public String viewName() {
         return viewName;
     }
 
-    /**
- * Restricts the current block to matching requests. Other blocks for the zone get the rest.
- */
+    /** Restricts the current block to matching requests. Other blocks for the zone get the rest. */
     public void setViewFilter(Predicate<Request> filter) {
         viewFilter = Optional.of(filter);
     }
 
-    /**
- * Returns and resets the view filter of the current block.
- */
+    /** Returns and resets the view filter of the current block. */
     public Optional<Predicate<Request>> takeViewFilter() {
         Optional<Predicate<Request>> taken = viewFilter;
         viewFilter = Optional.empty();
         return taken;
     }
 
-    /**
- * Makes the plugins of the current block add metadata to queries in these zones.
- */
+    /** Makes the plugins of the current block add metadata to queries in these zones. */
     public void enableMetadata(List<DomainName> zones) {
         metadataZones = List.copyOf(zones);
     }
 
-    /**
- * Returns and resets the metadata zones of the current block.
- */
+    /** Returns and resets the metadata zones of the current block. */
     public List<DomainName> takeMetadataZones() {
         List<DomainName> taken = metadataZones;
         metadataZones = List.of();
         return taken;
     }
 
-    /**
- * Adds a change to the listener options of the current block's addresses.
- */
+    /** Adds a change to the listener options of the current block's addresses. */
     public void configureListeners(UnaryOperator<ListenerOptions> change) {
         listenerChanges.add(change);
     }
 
-    /**
- * Returns the current block's listener option changes as one function, and resets them.
- */
+    /** Returns the current block's listener option changes as one function, and resets them. */
     public UnaryOperator<ListenerOptions> takeListenerChanges() {
         List<UnaryOperator<ListenerOptions>> taken = List.copyOf(listenerChanges);
         listenerChanges.clear();
@@ -168,16 +149,12 @@ public final class ServerContext {
         };
     }
 
-    /**
- * Changes the options of the current block.
- */
+    /** Changes the options of the current block. */
     public void configureBlock(UnaryOperator<ServerBlockOptions> change) {
         blockOptions = change.apply(blockOptions);
     }
 
-    /**
- * Returns and resets the options of the current block.
- */
+    /** Returns and resets the options of the current block. */
     public ServerBlockOptions takeBlockOptions() {
         ServerBlockOptions taken = blockOptions;
         blockOptions = ServerBlockOptions.DEFAULT;
@@ -189,15 +166,13 @@ public final class ServerContext {
     }
 
     /**
- * Returns an entry per block, zone and listener. The list is complete by the time tasks start.
- */
+     * Returns an entry per block, zone and listener. The list is complete by the time tasks start.
+     */
     public List<ServedBlock> servedBlocks() {
         return List.copyOf(servedBlocks);
     }
 
-    /**
- * Returns the zones of the listener with the given label.
- */
+    /** Returns the zones of the listener with the given label. */
     public Set<String> zones(String address) {
         return servedBlocks.stream()
                 .filter(block -> block.server().equals(address))
@@ -205,9 +180,7 @@ public final class ServerContext {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /**
- * Sets the base directory for relative paths in the current block.
- */
+    /** Sets the base directory for relative paths in the current block. */
     public void setRoot(Path directory) {
         root = directory;
     }
@@ -217,53 +190,54 @@ public final class ServerContext {
     }
 
     /**
- * Returns the notifier through which zone plugins announce new versions to the {@code transfer} plugin.
- */
+     * Returns the notifier through which zone plugins announce new versions to the {@code transfer}
+     * plugin.
+     */
     public ZoneChangeNotifier zoneChanges() {
         return zoneChanges;
     }
 
-    /**
- * Makes an object available to the other plugins of the current block.
- */
+    /** Makes an object available to the other plugins of the current block. */
     public <T> void share(Class<T> type, T value) {
         sharedObjects.put(type, value);
     }
 
     /**
- * Returns a supplier of an object that another plugin of the current block shares. Call the supplier at query time, because that plugin may be set up later.
- */
+     * Returns a supplier of an object that another plugin of the current block shares. Call the
+     * supplier at query time, because that plugin may be set up later.
+     */
     public <T> Supplier<Optional<T>> shared(Class<T> type) {
         Map<Class<?>, Object> blockObjects = sharedObjects;
         return () -> Optional.ofNullable(blockObjects.get(type)).map(type::cast);
     }
 
-    /**
- * Starts an empty set of shared objects for the next block.
- */
+    /** Starts an empty set of shared objects for the next block. */
     public void clearShared() {
         sharedObjects = new HashMap<>();
     }
 
     /**
- * Registers an HTTP endpoint, unless the plugin already has one at that address.
- * @return true if it was added
- */
+     * Registers an HTTP endpoint, unless the plugin already has one at that address.
+     *
+     * @return true if it was added
+     */
     public boolean addHttpEndpoint(HttpEndpoint endpoint) {
-        return httpEndpoints.putIfAbsent(endpoint.plugin() + " " + endpoint.address(), endpoint) == null;
+        return httpEndpoints.putIfAbsent(endpoint.plugin() + " " + endpoint.address(), endpoint)
+                == null;
     }
 
-    /**
- * Adds a readiness check. The server is ready only while all checks pass.
- */
+    /** Adds a readiness check. The server is ready only while all checks pass. */
     public void readyWhen(String plugin, BooleanSupplier ready) {
         readiness.merge(
-                plugin, ready, (first, second) -> () -> first.getAsBoolean() && second.getAsBoolean());
+                plugin,
+                ready,
+                (first, second) -> () -> first.getAsBoolean() && second.getAsBoolean());
     }
 
     /**
- * Registers an action to run once before the first query. Validating a Corefile does not run it.
- */
+     * Registers an action to run once before the first query. Validating a Corefile does not run
+     * it.
+     */
     public void beforeServing(Runnable action) {
         addStartupTask(() -> {
             action.run();
@@ -271,23 +245,20 @@ public final class ServerContext {
         });
     }
 
-    /**
- * Registers a background task that runs while this Corefile is active.
- */
+    /** Registers a background task that runs while this Corefile is active. */
     public void addTask(Supplier<AutoCloseable> start) {
         tasks.add(start);
     }
 
     /**
- * Like {@link #addTask}, but starts the task before this Corefile serves its first query. Starting may block for a bounded time.
- */
+     * Like {@link #addTask}, but starts the task before this Corefile serves its first query.
+     * Starting may block for a bounded time.
+     */
     public void addStartupTask(Supplier<AutoCloseable> start) {
         startupTasks.add(start);
     }
 
-    /**
- * Sets the time for which the server keeps answering after shutdown begins.
- */
+    /** Sets the time for which the server keeps answering after shutdown begins. */
     public void setLameduck(Duration duration) {
         lameduck = duration;
     }
@@ -296,23 +267,20 @@ public final class ServerContext {
         return lameduck;
     }
 
-    /**
- * Marks the start of shutdown and of the lameduck period.
- */
+    /** Marks the start of shutdown and of the lameduck period. */
     public void markStopping() {
         stopping = true;
     }
 
-    /**
- * Returns true once shutdown has begun.
- */
+    /** Returns true once shutdown has begun. */
     public boolean isStopping() {
         return stopping;
     }
 
     /**
- * Sets the source of the {@link dev.portolan.dns.corefile.Corefile#digest} that identifies this configuration.
- */
+     * Sets the source of the {@link dev.portolan.dns.corefile.Corefile#digest} that identifies this
+     * configuration.
+     */
     public void setCorefileDigest(Supplier<String> digest) {
         corefileDigest = digest;
     }
@@ -322,8 +290,8 @@ public final class ServerContext {
     }
 
     /**
- * Records that the Corefile serves federation records and so needs a current service catalog.
- */
+     * Records that the Corefile serves federation records and so needs a current service catalog.
+     */
     public void markFederated() {
         federated = true;
     }
@@ -340,9 +308,7 @@ public final class ServerContext {
         return List.copyOf(httpEndpoints.values());
     }
 
-    /**
- * Returns the names of the plugins that are not ready.
- */
+    /** Returns the names of the plugins that are not ready. */
     public List<String> unreadyPlugins() {
         return readiness.entrySet().stream()
                 .filter(entry -> !entry.getValue().getAsBoolean())

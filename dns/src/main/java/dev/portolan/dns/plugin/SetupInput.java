@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin;
 
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileProblem;
-import dev.portolan.dns.corefile.ServerKey;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.corefile.ServerKey;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.zone.AnswerRules;
 
@@ -14,6 +14,7 @@ import java.util.List;
 
 /**
  * The input of {@link PluginSetup#setUp} for one server block.
+ *
  * @param directives all occurrences of the plugin's directive in the block; never empty
  * @param blockZones the zones of the block
  * @param services the process-wide dependencies
@@ -30,9 +31,10 @@ public record SetupInput(
     }
 
     /**
- * Returns the directive.
- * @throws CorefileException if it occurs more than once in the block
- */
+     * Returns the directive.
+     *
+     * @throws CorefileException if it occurs more than once in the block
+     */
     public Directive singleDirective() {
         if (directives.size() > 1) {
             throw directives.get(1).error("this plugin can only be used once per Server Block");
@@ -40,9 +42,7 @@ public record SetupInput(
         return directives.getFirst();
     }
 
-    /**
- * Rejects the directive if it has arguments or a block.
- */
+    /** Rejects the directive if it has arguments or a block. */
     public void requireNoArguments() {
         for (Directive directive : directives) {
             if (!directive.args().isEmpty() || !directive.block().isEmpty()) {
@@ -52,29 +52,24 @@ public record SetupInput(
     }
 
     /**
- * Returns the rules for this block: those of the RFCs with {@code strict}, otherwise those of CoreDNS.
- */
+     * Returns the rules for this block: those of the RFCs with {@code strict}, otherwise those of
+     * CoreDNS.
+     */
     public AnswerRules rules() {
         return context.shared(AnswerRules.class).get().orElse(AnswerRules.COREDNS);
     }
 
-    /**
- * Resolves a file name against the block's {@code root} directory.
- */
+    /** Resolves a file name against the block's {@code root} directory. */
     public Path resolvePath(String name) {
         return context.root().resolve(name);
     }
 
-    /**
- * Parses zone arguments, such as those of {@code fallthrough}. Defaults to the root zone.
- */
+    /** Parses zone arguments, such as those of {@code fallthrough}. Defaults to the root zone. */
     public List<DomainName> zonesOrAll(List<CorefileToken> args) {
         return args.isEmpty() ? List.of(DomainName.ROOT) : zonesOrBlock(args);
     }
 
-    /**
- * Parses zone arguments. Defaults to the zones of the block.
- */
+    /** Parses zone arguments. Defaults to the zones of the block. */
     public List<DomainName> zonesOrBlock(List<CorefileToken> args) {
         if (args.isEmpty()) {
             return blockZones;
@@ -84,7 +79,8 @@ public record SetupInput(
             try {
                 zones.addAll(ServerKey.zonesOf(arg.text()));
             } catch (IllegalArgumentException e) {
-                throw new CorefileException(CorefileProblem.at(arg, String.valueOf(e.getMessage())));
+                throw new CorefileException(
+                        CorefileProblem.at(arg, String.valueOf(e.getMessage())));
             }
         }
         return List.copyOf(zones);

@@ -6,7 +6,8 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
 /**
- * The marking of responses from a service catalog that no quorum has confirmed. Such responses get an Extended DNS Error (RFC 8914 §4.4, §4.20) and TTLs of at most 30 seconds (RFC 8767 §4).
+ * The marking of responses from a service catalog that no quorum has confirmed. Such responses get
+ * an Extended DNS Error (RFC 8914 §4.4, §4.20) and TTLs of at most 30 seconds (RFC 8767 §4).
  */
 public final class StaleAnswer {
     private static final int STALE_ANSWER = 3;
@@ -15,9 +16,7 @@ public final class StaleAnswer {
 
     private StaleAnswer() {}
 
-    /**
- * Returns the reply, marked as stale if the catalog is.
- */
+    /** Returns the reply, marked as stale if the catalog is. */
     public static Reply marked(Reply reply, CatalogSource catalog) {
         return catalog.isStale()
                 ? marked(
@@ -29,9 +28,10 @@ public final class StaleAnswer {
     }
 
     /**
- * Returns the reply marked as stale.
- * @param revision the catalog revision, for the error text
- */
+     * Returns the reply marked as stale.
+     *
+     * @param revision the catalog revision, for the error text
+     */
     public static Reply marked(Reply reply, String revision) {
         return reply.forThisClientOnly()
                 .withTtlAtMost(MAX_TTL_SECONDS)

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The parsed content of a text file, reloaded when the file changes. If the file is missing or invalid, the last value stays, because a write may be in progress. One thread reloads; any thread may read the value.
+ * The parsed content of a text file, reloaded when the file changes. If the file is missing or
+ * invalid, the last value stays, because a write may be in progress. One thread reloads; any thread
+ * may read the value.
  */
 public final class WatchedFile<T> {
     private static final Logger log = LoggerFactory.getLogger(WatchedFile.class);
@@ -27,11 +29,12 @@ public final class WatchedFile<T> {
     private volatile long sizeBytes = -1;
 
     /**
- * Creates an instance without reading the file.
- * @param interval the polling interval; zero to read only once
- * @param parser parses the lines, and throws IllegalArgumentException if they are invalid
- * @param value the value until the first successful read
- */
+     * Creates an instance without reading the file.
+     *
+     * @param interval the polling interval; zero to read only once
+     * @param parser parses the lines, and throws IllegalArgumentException if they are invalid
+     * @param value the value until the first successful read
+     */
     public WatchedFile(Path path, Duration interval, Function<List<String>, T> parser, T value) {
         this.path = path;
         this.interval = interval;
@@ -47,16 +50,12 @@ public final class WatchedFile<T> {
         return value;
     }
 
-    /**
- * Returns the modification time of the loaded version.
- */
+    /** Returns the modification time of the loaded version. */
     public FileTime modified() {
         return modified;
     }
 
-    /**
- * Reads the file, and polls it until the returned handle is closed.
- */
+    /** Reads the file, and polls it until the returned handle is closed. */
     public AutoCloseable start() {
         reloadIfChanged();
         Thread thread = Thread.ofVirtual().name("dns-file").start(this::poll);
@@ -74,9 +73,7 @@ public final class WatchedFile<T> {
         }
     }
 
-    /**
- * Reads the file if its size or modification time has changed.
- */
+    /** Reads the file if its size or modification time has changed. */
     public void reloadIfChanged() {
         try {
             if (!Files.isRegularFile(path)) {

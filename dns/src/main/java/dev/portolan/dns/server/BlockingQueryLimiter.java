@@ -7,7 +7,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A limit on the concurrent blocking queries of a listener. One client address gets at most seven eighths of the permits: a single busy forwarder loses little, and a flood leaves capacity for other clients. Thread-safe.
+ * A limit on the concurrent blocking queries of a listener. One client address gets at most seven
+ * eighths of the permits: a single busy forwarder loses little, and a flood leaves capacity for
+ * other clients. Thread-safe.
  */
 final class BlockingQueryLimiter {
     private final int capacity;
@@ -24,8 +26,9 @@ final class BlockingQueryLimiter {
     }
 
     /**
- * Acquires a permit without blocking. If it returns true, the caller must call {@link #release}.
- */
+     * Acquires a permit without blocking. If it returns true, the caller must call {@link
+     * #release}.
+     */
     boolean tryAcquire(InetAddress client) {
         if (!permits.tryAcquire()) {
             return false;

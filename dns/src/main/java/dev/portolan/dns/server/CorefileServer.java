@@ -3,8 +3,8 @@ package dev.portolan.dns.server;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.corefile.CorefileProblem;
-import dev.portolan.dns.plugin.ServerContext;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.plugin.ServerContext;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The listeners, HTTP endpoints and background tasks of the active Corefile, with support for reloads. Thread-safe.
+ * The listeners, HTTP endpoints and background tasks of the active Corefile, with support for
+ * reloads. Thread-safe.
  */
 public final class CorefileServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CorefileServer.class);
@@ -33,7 +34,8 @@ public final class CorefileServer implements AutoCloseable {
     private HttpEndpointServer endpointServer;
     private ServerContext context;
 
-    private CorefileServer(PluginServices services, int dnsPort, String defaultHost, UdpSettings udp)
+    private CorefileServer(
+            PluginServices services, int dnsPort, String defaultHost, UdpSettings udp)
             throws IOException {
         this.services = services;
         this.dnsPort = dnsPort;
@@ -44,12 +46,17 @@ public final class CorefileServer implements AutoCloseable {
     }
 
     /**
- * Starts to serve a Corefile.
- * @throws CorefileException with all errors in the Corefile
- * @throws IOException if an address cannot be bound
- */
+     * Starts to serve a Corefile.
+     *
+     * @throws CorefileException with all errors in the Corefile
+     * @throws IOException if an address cannot be bound
+     */
     public static CorefileServer start(
-            Corefile corefile, PluginServices services, int dnsPort, String defaultHost, UdpSettings udp)
+            Corefile corefile,
+            PluginServices services,
+            int dnsPort,
+            String defaultHost,
+            UdpSettings udp)
             throws IOException {
         var server = new CorefileServer(services, dnsPort, defaultHost, udp);
         try {
@@ -62,9 +69,11 @@ public final class CorefileServer implements AutoCloseable {
     }
 
     /**
- * Validates a Corefile without opening sockets. Returns all errors, or an empty list if it is valid.
- */
-    public static List<CorefileProblem> check(Corefile corefile, PluginServices services, int dnsPort) {
+     * Validates a Corefile without opening sockets. Returns all errors, or an empty list if it is
+     * valid.
+     */
+    public static List<CorefileProblem> check(
+            Corefile corefile, PluginServices services, int dnsPort) {
         try {
             ServerPlanner.plan(corefile, services, dnsPort, "");
             return List.of();
@@ -74,10 +83,12 @@ public final class CorefileServer implements AutoCloseable {
     }
 
     /**
- * Switches to another Corefile, keeping the sockets that both use. If this fails, the old Corefile stays active.
- * @throws CorefileException with all errors in the Corefile
- * @throws IOException if an address cannot be bound
- */
+     * Switches to another Corefile, keeping the sockets that both use. If this fails, the old
+     * Corefile stays active.
+     *
+     * @throws CorefileException with all errors in the Corefile
+     * @throws IOException if an address cannot be bound
+     */
     public synchronized void reload(Corefile corefile) throws IOException {
         ServerPlan plan = ServerPlanner.plan(corefile, services, dnsPort, defaultHost);
         boolean sameEndpoints = endpointKeys(plan.context()).equals(endpointKeys(context));
@@ -105,23 +116,17 @@ public final class CorefileServer implements AutoCloseable {
         endpointServer.updateContent(context.httpEndpoints());
     }
 
-    /**
- * Returns the settings that the plugins of the active Corefile registered.
- */
+    /** Returns the settings that the plugins of the active Corefile registered. */
     public synchronized ServerContext context() {
         return context;
     }
 
-    /**
- * Returns the bound address of each listener. Plain DNS uses the same port for UDP and TCP.
- */
+    /** Returns the bound address of each listener. Plain DNS uses the same port for UDP and TCP. */
     public synchronized Map<ListenAddress, InetSocketAddress> boundAddresses() {
         return listeners.boundAddresses();
     }
 
-    /**
- * Returns the startup banner, with one line per zone, as in CoreDNS.
- */
+    /** Returns the startup banner, with one line per zone, as in CoreDNS. */
     public synchronized String banner() {
         StringBuilder text = new StringBuilder();
         listeners.boundAddresses().entrySet().stream()
@@ -136,16 +141,12 @@ public final class CorefileServer implements AutoCloseable {
         return text.toString();
     }
 
-    /**
- * Returns an in-process responder for an address, or empty if it has no listener.
- */
+    /** Returns an in-process responder for an address, or empty if it has no listener. */
     public synchronized Optional<InProcessResponder> inProcessResponder(ListenAddress address) {
         return listeners.inProcessResponder(address);
     }
 
-    /**
- * Returns the addresses of the HTTP endpoints by plugin name.
- */
+    /** Returns the addresses of the HTTP endpoints by plugin name. */
     public synchronized Map<String, InetSocketAddress> httpAddresses() {
         return endpointServer.boundAddresses();
     }
@@ -184,6 +185,8 @@ public final class CorefileServer implements AutoCloseable {
     }
 
     private static List<String> endpointKeys(ServerContext serverContext) {
-        return serverContext.httpEndpoints().stream().map(endpoint -> endpoint.plugin() + " " + endpoint.address()).toList();
+        return serverContext.httpEndpoints().stream()
+                .map(endpoint -> endpoint.plugin() + " " + endpoint.address())
+                .toList();
     }
 }

@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 
-/**
- * The request handler for CoreDNS's DNS over gRPC service.
- */
+/** The request handler for CoreDNS's DNS over gRPC service. */
 final class DnsOverGrpcHandler implements Handler<HttpServerRequest> {
     private static final String QUERY_METHOD = DnsPacket.SERVICE + "/" + DnsPacket.METHOD;
 
@@ -55,7 +53,8 @@ final class DnsOverGrpcHandler implements Handler<HttpServerRequest> {
             fail(request, GrpcStatus.INVALID_ARGUMENT, "not a DnsPacket");
             return;
         }
-        responder.answer(query, request.connection(), request.headers())
+        responder
+                .answer(query, request.connection(), request.headers())
                 .onSuccess(result -> {
                     switch (result) {
                         case HttpQueryResponder.Result.Message message -> reply(request, message);
@@ -70,7 +69,8 @@ final class DnsOverGrpcHandler implements Handler<HttpServerRequest> {
     private void reply(
             GrpcServerRequest<Buffer, Buffer> request, HttpQueryResponder.Result.Message message) {
         Buffer packet = Buffer.buffer(DnsPacket.wrap(message.bytes().getBytes()));
-        if (!responder.trySend(request.connection(), message, () -> request.response().end(packet))) {
+        if (!responder.trySend(
+                request.connection(), message, () -> request.response().end(packet))) {
             fail(request, GrpcStatus.RESOURCE_EXHAUSTED, "too many unread replies");
         }
     }

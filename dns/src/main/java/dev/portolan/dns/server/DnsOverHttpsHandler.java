@@ -19,15 +19,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The request handler for DNS over HTTPS (RFC 8484): {@code GET /dns-query?dns=...} and {@code POST /dns-query}. Errors use CoreDNS's status codes.
+ * The request handler for DNS over HTTPS (RFC 8484): {@code GET /dns-query?dns=...} and {@code POST
+ * /dns-query}. Errors use CoreDNS's status codes.
  */
 final class DnsOverHttpsHandler implements Handler<HttpServerRequest> {
     private static final String PATH = "/dns-query";
     private static final String CONTENT_TYPE = "application/dns-message";
 
-    /**
- * The HTTP cache lifetime of a response without records.
- */
+    /** The HTTP cache lifetime of a response without records. */
     private static final long DEFAULT_MAX_AGE_SECONDS = 5;
 
     private final HttpQueryResponder responder;
@@ -36,9 +35,10 @@ final class DnsOverHttpsHandler implements Handler<HttpServerRequest> {
     private final Map<Integer, Counter> responses = new ConcurrentHashMap<>();
 
     /**
- * Creates a handler.
- * @param server the listener label, for metrics
- */
+     * Creates a handler.
+     *
+     * @param server the listener label, for metrics
+     */
     DnsOverHttpsHandler(HttpQueryResponder responder, String server, MeterRegistry registry) {
         this.responder = responder;
         this.server = server;
@@ -91,7 +91,9 @@ final class DnsOverHttpsHandler implements Handler<HttpServerRequest> {
                 sendError(
                         request,
                         400,
-                        "a query may have at most " + HttpQueryResponder.MAX_QUERY_BYTES + " bytes");
+                        "a query may have at most "
+                                + HttpQueryResponder.MAX_QUERY_BYTES
+                                + " bytes");
             } else {
                 answer(request, body.getBytes());
             }
@@ -99,7 +101,8 @@ final class DnsOverHttpsHandler implements Handler<HttpServerRequest> {
     }
 
     private void answer(HttpServerRequest request, byte[] query) {
-        responder.answer(query, request.connection(), request.headers())
+        responder
+                .answer(query, request.connection(), request.headers())
                 .onSuccess(result -> {
                     switch (result) {
                         case HttpQueryResponder.Result.Message message -> {
@@ -108,14 +111,16 @@ final class DnsOverHttpsHandler implements Handler<HttpServerRequest> {
                                 sendError(request, 429, "too many unread replies");
                             }
                         }
-                        case HttpQueryResponder.Result.NoResponse _ -> sendError(request, 500, "No response");
+                        case HttpQueryResponder.Result.NoResponse _ ->
+                                sendError(request, 500, "No response");
                         case HttpQueryResponder.Result.InvalidQuery _ ->
                                 sendError(request, 400, "not a DNS query");
                     }
                 });
     }
 
-    private Future<Void> reply(HttpServerRequest request, HttpQueryResponder.Result.Message message) {
+    private Future<Void> reply(
+            HttpServerRequest request, HttpQueryResponder.Result.Message message) {
         count(200);
         return request.response()
                 .putHeader("content-type", CONTENT_TYPE)
@@ -132,8 +137,9 @@ final class DnsOverHttpsHandler implements Handler<HttpServerRequest> {
     }
 
     /**
- * Returns the HTTP cache lifetime: the lowest TTL, capped by the SOA minimum for a negative response (RFC 8484 §5.1, RFC 2308 §5).
- */
+     * Returns the HTTP cache lifetime: the lowest TTL, capped by the SOA minimum for a negative
+     * response (RFC 8484 §5.1, RFC 2308 §5).
+     */
     static long maxAgeSeconds(Reply reply) {
         long minTtl = Long.MAX_VALUE;
         for (ResourceRecord record : reply.allRecords()) {

@@ -5,7 +5,8 @@ import dev.portolan.dns.wire.ReplyEncoder;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
- * A pool of encoders for short-lived threads, because each encoder holds a 64 KiB buffer. Thread-safe.
+ * A pool of encoders for short-lived threads, because each encoder holds a 64 KiB buffer.
+ * Thread-safe.
  */
 final class EncoderPool {
     private static final int MAX_IDLE = 32;

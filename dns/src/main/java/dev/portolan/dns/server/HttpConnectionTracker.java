@@ -8,19 +8,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The open connections of an HTTP listener. Enforces the connection limit and the read and idle timeouts. Thread-safe.
+ * The open connections of an HTTP listener. Enforces the connection limit and the read and idle
+ * timeouts. Thread-safe.
  */
 final class HttpConnectionTracker {
-    /**
- * The maximum time between requests. Other traffic on the connection does not reset it.
- */
+    /** The maximum time between requests. Other traffic on the connection does not reset it. */
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
     private final Map<HttpConnection, ConnectionState> open = new ConcurrentHashMap<>();
 
-    /**
- * The request timing of one connection.
- */
+    /** The request timing of one connection. */
     private static final class ConnectionState {
         private long sinceNanos = System.nanoTime();
         private int incompleteRequests;
@@ -32,9 +29,7 @@ final class HttpConnectionTracker {
             }
         }
 
-        /**
- * Records that a request was fully received or aborted.
- */
+        /** Records that a request was fully received or aborted. */
         synchronized void onRequestEnd() {
             incompleteRequests--;
             hasSentRequest = true;
@@ -42,23 +37,24 @@ final class HttpConnectionTracker {
         }
 
         synchronized boolean isTimedOut(Duration readTimeout) {
-            Duration timeout = hasSentRequest && incompleteRequests == 0 ? IDLE_TIMEOUT : readTimeout;
+            Duration timeout =
+                    hasSentRequest && incompleteRequests == 0 ? IDLE_TIMEOUT : readTimeout;
             return System.nanoTime() - sinceNanos > timeout.toNanos();
         }
 
-        /**
- * Returns the time spent waiting for the first request, or -1 if it has arrived.
- */
+        /** Returns the time spent waiting for the first request, or -1 if it has arrived. */
         synchronized long unusedNanos(long now) {
             return hasSentRequest ? -1 : now - sinceNanos;
         }
     }
 
     /**
- * Registers a connection. At the limit, evicts the oldest connection that has not completed a request.
- * @param maxConnections the limit; 0 for none
- * @return false if the caller must close the new connection
- */
+     * Registers a connection. At the limit, evicts the oldest connection that has not completed a
+     * request.
+     *
+     * @param maxConnections the limit; 0 for none
+     * @return false if the caller must close the new connection
+     */
     boolean tryAdd(HttpConnection connection, int maxConnections) {
         boolean accepted = maxConnections == 0 || open.size() < maxConnections || evictUnused();
         if (accepted) {
@@ -71,9 +67,7 @@ final class HttpConnectionTracker {
         open.remove(connection);
     }
 
-    /**
- * Times a request until it is fully received. Call this before reading the body.
- */
+    /** Times a request until it is fully received. Call this before reading the body. */
     void trackRequest(HttpServerRequest request) {
         ConnectionState state = open.get(request.connection());
         if (state != null) {
@@ -83,9 +77,10 @@ final class HttpConnectionTracker {
     }
 
     /**
- * Closes the connections that exceeded the read or idle timeout.
- * @param readTimeout the time allowed after connecting, or after the start of a request
- */
+     * Closes the connections that exceeded the read or idle timeout.
+     *
+     * @param readTimeout the time allowed after connecting, or after the start of a request
+     */
     void closeTimedOut(Duration readTimeout) {
         open.forEach((connection, state) -> {
             if (state.isTimedOut(readTimeout)) {

@@ -1,7 +1,7 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
 import dev.portolan.dns.plugin.ServerContext.HttpContent;
+import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The HTTP server for the health, readiness and metrics endpoints. Endpoints with the same address share a socket.
+ * The HTTP server for the health, readiness and metrics endpoints. Endpoints with the same address
+ * share a socket.
  */
 final class HttpEndpointServer implements AutoCloseable {
 
@@ -28,9 +29,10 @@ final class HttpEndpointServer implements AutoCloseable {
     private HttpEndpointServer() {}
 
     /**
- * Starts to serve the endpoints.
- * @throws IOException if an address cannot be bound
- */
+     * Starts to serve the endpoints.
+     *
+     * @throws IOException if an address cannot be bound
+     */
     static HttpEndpointServer open(List<HttpEndpoint> endpoints) throws IOException {
         var endpointServer = new HttpEndpointServer();
         endpointServer.updateContent(endpoints);
@@ -45,21 +47,20 @@ final class HttpEndpointServer implements AutoCloseable {
         return endpointServer;
     }
 
-    /**
- * Switches to the content of these endpoints, which must have the same addresses as before.
- */
+    /** Switches to the content of these endpoints, which must have the same addresses as before. */
     void updateContent(List<HttpEndpoint> endpoints) {
         contents =
-                endpoints.stream().collect(Collectors.toUnmodifiableMap(HttpEndpointServer::key, HttpEndpoint::content));
+                endpoints.stream()
+                        .collect(
+                                Collectors.toUnmodifiableMap(
+                                        HttpEndpointServer::key, HttpEndpoint::content));
     }
 
     private static String key(HttpEndpoint endpoint) {
         return endpoint.plugin() + " " + endpoint.address();
     }
 
-    /**
- * Returns the bound addresses by plugin name, with port 0 resolved.
- */
+    /** Returns the bound addresses by plugin name, with port 0 resolved. */
     Map<String, InetSocketAddress> boundAddresses() {
         return Map.copyOf(boundAddresses);
     }
@@ -71,12 +72,15 @@ final class HttpEndpointServer implements AutoCloseable {
     }
 
     private void add(HttpEndpoint endpoint) throws IOException {
-        PageListener server = endpoint.address().getPort() == 0 ? null : servers.get(endpoint.address());
+        PageListener server =
+                endpoint.address().getPort() == 0 ? null : servers.get(endpoint.address());
         if (server == null) {
             server = open(endpoint);
             servers.put(server.address(), server);
         }
-        server.serve(endpoint.path(), () -> contents.getOrDefault(key(endpoint), endpoint.content()).get());
+        server.serve(
+                endpoint.path(),
+                () -> contents.getOrDefault(key(endpoint), endpoint.content()).get());
         boundAddresses.put(endpoint.plugin(), server.address());
     }
 
@@ -85,7 +89,12 @@ final class HttpEndpointServer implements AutoCloseable {
             return new PageListener(endpoint.address(), executor);
         } catch (IOException e) {
             throw new IOException(
-                    "plugin/" + endpoint.plugin() + ": cannot listen on " + endpoint.address() + ": " + e,
+                    "plugin/"
+                            + endpoint.plugin()
+                            + ": cannot listen on "
+                            + endpoint.address()
+                            + ": "
+                            + e,
                     e);
         }
     }

@@ -21,9 +21,10 @@ final class HttpExchangeExecutor implements Executor, AutoCloseable {
     private final SequencedSet<Thread> running = new LinkedHashSet<>();
 
     /**
- * Creates an executor.
- * @param deadline the time allowed for one request and its response
- */
+     * Creates an executor.
+     *
+     * @param deadline the time allowed for one request and its response
+     */
     HttpExchangeExecutor(int maxExchanges, Duration deadline) {
         this.maxExchanges = maxExchanges;
         this.deadline = deadline;

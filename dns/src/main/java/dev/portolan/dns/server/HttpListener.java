@@ -39,7 +39,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * An HTTP/1.1 and HTTP/2 listener for DNS over HTTPS or gRPC, with its own Vert.x instance. Serves requests as soon as it is open.
+ * An HTTP/1.1 and HTTP/2 listener for DNS over HTTPS or gRPC, with its own Vert.x instance. Serves
+ * requests as soon as it is open.
  */
 final class HttpListener implements DnsListener {
     private static final Logger log = LoggerFactory.getLogger(HttpListener.class);
@@ -50,9 +51,7 @@ final class HttpListener implements DnsListener {
 
     private final Vertx vertx;
 
-    /**
- * One server per event loop, all on the same port.
- */
+    /** One server per event loop, all on the same port. */
     private final List<HttpServer> servers = new CopyOnWriteArrayList<>();
 
     private final InetSocketAddress address;
@@ -94,10 +93,13 @@ final class HttpListener implements DnsListener {
             vertx.close();
             throw e;
         }
-        this.address = new InetSocketAddress(bindAddress.getAddress(), servers.getFirst().actualPort());
-        vertx.setPeriodic(TIMEOUT_CHECK_INTERVAL.toMillis(), timer -> connections.closeTimedOut(readTimeout));
+        this.address =
+                new InetSocketAddress(bindAddress.getAddress(), servers.getFirst().actualPort());
         vertx.setPeriodic(
-                ReloadingTlsConfig.RELOAD_INTERVAL.toMillis(), timer -> vertx.executeBlocking(() -> reloadCertificate(), false));
+                TIMEOUT_CHECK_INTERVAL.toMillis(), timer -> connections.closeTimedOut(readTimeout));
+        vertx.setPeriodic(
+                ReloadingTlsConfig.RELOAD_INTERVAL.toMillis(),
+                timer -> vertx.executeBlocking(() -> reloadCertificate(), false));
     }
 
     /**
@@ -119,9 +121,7 @@ final class HttpListener implements DnsListener {
                 });
     }
 
-    /**
- * Starts one server per event loop. Vert.x distributes connections among them.
- */
+    /** Starts one server per event loop. Vert.x distributes connections among them. */
     private void listen(
             InetSocketAddress bindAddress,
             HttpServerOptions options,
@@ -129,7 +129,8 @@ final class HttpListener implements DnsListener {
             throws IOException {
         SocketAddress shared =
                 bindAddress.getPort() == 0
-                        ? SocketAddress.sharedRandomPort(1, bindAddress.getAddress().getHostAddress())
+                        ? SocketAddress.sharedRandomPort(
+                                1, bindAddress.getAddress().getHostAddress())
                         : SocketAddress.inetSocketAddress(bindAddress);
         await(
                 vertx.deployVerticle(
@@ -148,11 +149,12 @@ final class HttpListener implements DnsListener {
     }
 
     /**
- * Binds the address and starts to serve.
- * @param limitsSelector selects the HTTPS or the gRPC limits
- * @param handlerFactory creates the request handler, which runs on an event loop
- * @throws IOException if the address cannot be bound
- */
+     * Binds the address and starts to serve.
+     *
+     * @param limitsSelector selects the HTTPS or the gRPC limits
+     * @param handlerFactory creates the request handler, which runs on an event loop
+     * @throws IOException if the address cannot be bound
+     */
     static HttpListener open(
             InetSocketAddress bindAddress,
             ListenerOptions listenerOptions,
@@ -191,16 +193,16 @@ final class HttpListener implements DnsListener {
         try {
             await(
                     Future.join(
-                            servers.stream().map(server -> server.shutdown(CLOSE_TIMEOUT)).toList()),
+                            servers.stream()
+                                    .map(server -> server.shutdown(CLOSE_TIMEOUT))
+                                    .toList()),
                     CLOSE_TIMEOUT.multipliedBy(2));
         } finally {
             await(vertx.close(), CLOSE_TIMEOUT);
         }
     }
 
-    /**
- * Applies a changed certificate to new connections. Returns true if it changed.
- */
+    /** Applies a changed certificate to new connections. Returns true if it changed. */
     private synchronized boolean reloadCertificate() {
         Optional<DnsTlsCredentials> current = tls.map(ReloadingTlsConfig::current);
         if (current.equals(credentials)) {
@@ -238,7 +240,8 @@ final class HttpListener implements DnsListener {
                         .setIdleTimeout((int) HttpConnectionTracker.IDLE_TIMEOUT.toSeconds())
                         .setInitialSettings(http2Settings(limits));
         if (listenerOptions.tls().isPresent()) {
-            ServerSSLOptions sslOptions = tlsOptions(listenerOptions.tls().get(), credentials.orElseThrow());
+            ServerSSLOptions sslOptions =
+                    tlsOptions(listenerOptions.tls().get(), credentials.orElseThrow());
             if (OpenSSLEngineOptions.isAlpnAvailable()) {
                 options.setSslEngineOptions(new OpenSSLEngineOptions());
             }
@@ -253,10 +256,12 @@ final class HttpListener implements DnsListener {
 
     private static Http2Settings http2Settings(HttpLimits limits) {
         return new Http2Settings()
-                .setMaxConcurrentStreams(limits.maxStreams() == 0 ? UNLIMITED : limits.maxStreams());
+                .setMaxConcurrentStreams(
+                        limits.maxStreams() == 0 ? UNLIMITED : limits.maxStreams());
     }
 
-    private static ServerSSLOptions tlsOptions(ReloadingTlsConfig tls, DnsTlsCredentials credentials) {
+    private static ServerSSLOptions tlsOptions(
+            ReloadingTlsConfig tls, DnsTlsCredentials credentials) {
         return new ServerSSLOptions()
                 .setUseAlpn(true)
                 .setApplicationLayerProtocols(List.of("h2", "http/1.1"))

@@ -1,7 +1,7 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.wire.QueryDecoder;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ReplyEncoder;
@@ -24,7 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The query processing shared by DNS over HTTPS and gRPC. Answers on the calling event loop, and moves queries that may block to virtual threads.
+ * The query processing shared by DNS over HTTPS and gRPC. Answers on the calling event loop, and
+ * moves queries that may block to virtual threads.
  */
 final class HttpQueryResponder {
     /** The largest query, as over UDP. Every open stream may buffer one. */
@@ -42,29 +43,19 @@ final class HttpQueryResponder {
         this.encoders = encoders;
     }
 
-    /**
- * The outcome of a query.
- */
+    /** The outcome of a query. */
     sealed interface Result {
-        /**
- * An encoded response and the reply that it encodes.
- */
+        /** An encoded response and the reply that it encodes. */
         record Message(Buffer bytes, Reply reply) implements Result {}
 
-        /**
- * A plugin dropped the query.
- */
+        /** A plugin dropped the query. */
         record NoResponse() implements Result {}
 
-        /**
- * The request did not contain a valid DNS query.
- */
+        /** The request did not contain a valid DNS query. */
         record InvalidQuery() implements Result {}
     }
 
-    /**
- * Answers a query. The future never fails, and completes on the calling event loop.
- */
+    /** Answers a query. The future never fails, and completes on the calling event loop. */
     Future<Result> answer(byte[] query, HttpConnection connection, MultiMap headers) {
         long receivedNanos = System.nanoTime();
         Optional<QueryResponder.RoutedQuery> maybeRouted =

@@ -9,7 +9,9 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A responder that answers query packets like a listener, but without sockets and without applying {@link UdpSettings}. Calls may block. After the listener closes, its last configuration stays in use. Thread-safe.
+ * A responder that answers query packets like a listener, but without sockets and without applying
+ * {@link UdpSettings}. Calls may block. After the listener closes, its last configuration stays in
+ * use. Thread-safe.
  */
 public final class InProcessResponder {
     private final QueryResponder responder;
@@ -21,23 +23,24 @@ public final class InProcessResponder {
         this.local = local;
     }
 
-    /**
- * A consumer of response messages.
- */
+    /** A consumer of response messages. */
     @FunctionalInterface
     public interface Output {
         /**
- * Receives one message, without the TCP length prefix.
- * @param buffer valid only during this call
- */
+         * Receives one message, without the TCP length prefix.
+         *
+         * @param buffer valid only during this call
+         */
         void write(byte[] buffer, int length) throws IOException;
     }
 
     /**
- * Answers a query with at most one message, or with several for a zone transfer over TCP.
- * @throws IOException if the output fails
- */
-    public void answer(byte[] packet, InetSocketAddress client, DnsTransport transport, Output output)
+     * Answers a query with at most one message, or with several for a zone transfer over TCP.
+     *
+     * @throws IOException if the output fails
+     */
+    public void answer(
+            byte[] packet, InetSocketAddress client, DnsTransport transport, Output output)
             throws IOException {
         long receivedNanos = System.nanoTime();
         ReplyEncoder encoder = encoders.acquire();
@@ -45,7 +48,9 @@ public final class InProcessResponder {
             QueryDecoder.Result decoded = QueryDecoder.decode(packet, packet.length);
             Optional<QueryResponder.RoutedQuery> maybeRouted =
                     responder.prepare(decoded, client, local, transport);
-            if (maybeRouted.isPresent() && transport == DnsTransport.TCP && maybeRouted.get().isTransfer()) {
+            if (maybeRouted.isPresent()
+                    && transport == DnsTransport.TCP
+                    && maybeRouted.get().isTransfer()) {
                 responder.transfer(
                         maybeRouted.get(),
                         packet.length,
@@ -58,7 +63,11 @@ public final class InProcessResponder {
                     maybeRouted.isEmpty()
                             ? responder.encodeError(decoded, encoder)
                             : responder.answer(
-                                    maybeRouted.get(), packet.length, receivedNanos, transport, encoder);
+                                    maybeRouted.get(),
+                                    packet.length,
+                                    receivedNanos,
+                                    transport,
+                                    encoder);
             if (length > 0) {
                 output.write(encoder.buffer(), length);
             }

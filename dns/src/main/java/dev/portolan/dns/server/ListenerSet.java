@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The open listeners of a server. A reload keeps the sockets of unchanged addresses, so that no query is lost. Not thread-safe.
+ * The open listeners of a server. A reload keeps the sockets of unchanged addresses, so that no
+ * query is lost. Not thread-safe.
  */
 final class ListenerSet implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ListenerSet.class);
@@ -38,9 +39,11 @@ final class ListenerSet implements AutoCloseable {
     }
 
     /**
- * Opens new listeners, reconfigures the remaining ones, and then closes the obsolete ones. If a listener cannot be opened, the old plan stays active.
- * @throws IOException if an address cannot be bound
- */
+     * Opens new listeners, reconfigures the remaining ones, and then closes the obsolete ones. If a
+     * listener cannot be opened, the old plan stays active.
+     *
+     * @throws IOException if an address cannot be bound
+     */
     void apply(ServerPlan plan) throws IOException {
         Map<ListenAddress, OpenListener> added = new LinkedHashMap<>();
         try {
@@ -48,7 +51,9 @@ final class ListenerSet implements AutoCloseable {
                 ListenAddress address = entry.getKey();
                 OpenListener existing = listeners.get(address);
                 if (existing == null) {
-                    added.put(address, open(address, entry.getValue(), plan.listenerOptions(address)));
+                    added.put(
+                            address,
+                            open(address, entry.getValue(), plan.listenerOptions(address)));
                 } else {
                     prepare(address, existing.listener(), plan.listenerOptions(address));
                 }
@@ -67,7 +72,10 @@ final class ListenerSet implements AutoCloseable {
         });
         added.forEach((address, opened) -> {
             opened.listener().start();
-            log.info("event=dns.listening address={} bound={}", address, opened.listener().address());
+            log.info(
+                    "event=dns.listening address={} bound={}",
+                    address,
+                    opened.listener().address());
         });
         listeners.putAll(added);
         List<ListenAddress> removed = new ArrayList<>(listeners.keySet());
@@ -75,21 +83,18 @@ final class ListenerSet implements AutoCloseable {
         removed.forEach(this::close);
     }
 
-    /**
- * Returns the bound address of each listener, with port 0 resolved.
- */
+    /** Returns the bound address of each listener, with port 0 resolved. */
     Map<ListenAddress, InetSocketAddress> boundAddresses() {
         Map<ListenAddress, InetSocketAddress> bound = new LinkedHashMap<>();
         listeners.forEach((address, opened) -> bound.put(address, opened.listener().address()));
         return bound;
     }
 
-    /**
- * Returns an in-process responder for an address, or empty if it has no listener.
- */
+    /** Returns an in-process responder for an address, or empty if it has no listener. */
     Optional<InProcessResponder> inProcessResponder(ListenAddress address) {
         return Optional.ofNullable(listeners.get(address))
-                .map(opened -> new InProcessResponder(opened.responder(), opened.listener().address()));
+                .map(opened ->
+                        new InProcessResponder(opened.responder(), opened.listener().address()));
     }
 
     @Override
@@ -109,7 +114,8 @@ final class ListenerSet implements AutoCloseable {
         }
     }
 
-    private OpenListener open(ListenAddress address, ZoneRouter router, ListenerOptions options) throws IOException {
+    private OpenListener open(ListenAddress address, ZoneRouter router, ListenerOptions options)
+            throws IOException {
         InetSocketAddress bindAddress =
                 address.host().isEmpty()
                         ? new InetSocketAddress(address.port())
@@ -122,7 +128,8 @@ final class ListenerSet implements AutoCloseable {
         }
     }
 
-    private static void prepare(ListenAddress address, DnsListener listener, ListenerOptions options)
+    private static void prepare(
+            ListenAddress address, DnsListener listener, ListenerOptions options)
             throws IOException {
         try {
             listener.prepareOptions(options);
@@ -136,15 +143,23 @@ final class ListenerSet implements AutoCloseable {
     }
 
     private DnsListener listen(
-            ListenAddress address, InetSocketAddress bindAddress, QueryResponder responder, ListenerOptions options)
+            ListenAddress address,
+            InetSocketAddress bindAddress,
+            QueryResponder responder,
+            ListenerOptions options)
             throws IOException {
         var httpResponder = new HttpQueryResponder(responder, encoders);
         return switch (address.scheme()) {
             case DNS ->
-                    PlainDnsListener.open(bindAddress, new PlainDnsListener.ListenerContext(responder, encoders, guard), options);
+                    PlainDnsListener.open(
+                            bindAddress,
+                            new PlainDnsListener.ListenerContext(responder, encoders, guard),
+                            options);
             case TLS ->
                     TcpListener.openTls(
-                            bindAddress, new PlainDnsListener.ListenerContext(responder, encoders, guard), options);
+                            bindAddress,
+                            new PlainDnsListener.ListenerContext(responder, encoders, guard),
+                            options);
             case HTTPS ->
                     HttpListener.open(
                             bindAddress,
@@ -152,10 +167,15 @@ final class ListenerSet implements AutoCloseable {
                             ListenerOptions::https,
                             vertx ->
                                     new DnsOverHttpsHandler(
-                                            httpResponder, address.toString(), services.registry()));
+                                            httpResponder,
+                                            address.toString(),
+                                            services.registry()));
             case GRPC ->
                     HttpListener.open(
-                            bindAddress, options, ListenerOptions::grpc, vertx -> new DnsOverGrpcHandler(httpResponder, vertx));
+                            bindAddress,
+                            options,
+                            ListenerOptions::grpc,
+                            vertx -> new DnsOverGrpcHandler(httpResponder, vertx));
         };
     }
 }

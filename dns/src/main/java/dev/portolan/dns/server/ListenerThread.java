@@ -4,9 +4,7 @@ import dev.portolan.dns.plugin.WouldBlockSignal;
 
 import io.vertx.core.Context;
 
-/**
- * An I/O thread that serves many clients and therefore must not block on a query.
- */
+/** An I/O thread that serves many clients and therefore must not block on a query. */
 final class ListenerThread extends Thread {
     ListenerThread(String name, Runnable task) {
         super(task, name);
@@ -14,9 +12,10 @@ final class ListenerThread extends Thread {
     }
 
     /**
- * Checks that the current thread may block. Call this before a blocking operation.
- * @throws WouldBlockSignal on a listener thread or a Vert.x event loop
- */
+     * Checks that the current thread may block. Call this before a blocking operation.
+     *
+     * @throws WouldBlockSignal on a listener thread or a Vert.x event loop
+     */
     static void checkBlockingAllowed() {
         if (Thread.currentThread() instanceof ListenerThread || Context.isOnEventLoopThread()) {
             throw new WouldBlockSignal();

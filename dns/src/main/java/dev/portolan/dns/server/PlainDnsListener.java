@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A listener for {@code dns://}: a TCP socket and one or more UDP sockets on the same port. The kernel distributes clients over the UDP sockets. Not thread-safe.
+ * A listener for {@code dns://}: a TCP socket and one or more UDP sockets on the same port. The
+ * kernel distributes clients over the UDP sockets. Not thread-safe.
  */
 final class PlainDnsListener implements DnsListener {
     private static final int PORT_ATTEMPTS = 20;
@@ -19,10 +20,9 @@ final class PlainDnsListener implements DnsListener {
     private final List<UdpListener> udp = new ArrayList<>();
     private boolean started;
 
-    /**
- * The dependencies that the sockets of one address share.
- */
-    record ListenerContext(QueryResponder responder, EncoderPool encoders, Optional<UdpGuard> guard) {}
+    /** The dependencies that the sockets of one address share. */
+    record ListenerContext(
+            QueryResponder responder, EncoderPool encoders, Optional<UdpGuard> guard) {}
 
     private PlainDnsListener(ListenerContext context, TcpListener tcp) {
         this.context = context;
@@ -30,10 +30,13 @@ final class PlainDnsListener implements DnsListener {
     }
 
     /**
- * Binds the sockets without serving yet. With port 0, retries a few times if the port assigned for TCP is taken for UDP.
- * @throws IOException if TCP or UDP cannot be bound
- */
-    static PlainDnsListener open(InetSocketAddress bindAddress, ListenerContext context, ListenerOptions options)
+     * Binds the sockets without serving yet. With port 0, retries a few times if the port assigned
+     * for TCP is taken for UDP.
+     *
+     * @throws IOException if TCP or UDP cannot be bound
+     */
+    static PlainDnsListener open(
+            InetSocketAddress bindAddress, ListenerContext context, ListenerOptions options)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
             var listener = new PlainDnsListener(context, openTcp(bindAddress, context, options));
@@ -49,7 +52,8 @@ final class PlainDnsListener implements DnsListener {
         }
     }
 
-    private static TcpListener openTcp(InetSocketAddress bindAddress, ListenerContext context, ListenerOptions options)
+    private static TcpListener openTcp(
+            InetSocketAddress bindAddress, ListenerContext context, ListenerOptions options)
             throws IOException {
         try {
             return TcpListener.open(bindAddress, context, options);
@@ -71,8 +75,9 @@ final class PlainDnsListener implements DnsListener {
     }
 
     /**
- * Opens UDP sockets until there are enough. If one cannot be bound, the existing ones stay open.
- */
+     * Opens UDP sockets until there are enough. If one cannot be bound, the existing ones stay
+     * open.
+     */
     @Override
     public void prepareOptions(ListenerOptions options) throws IOException {
         while (udp.size() < options.udpSockets()) {

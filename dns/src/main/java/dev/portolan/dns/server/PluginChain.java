@@ -1,12 +1,12 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.ServerBlockOptions;
-import dev.portolan.dns.plugin.DnsExchange;
-import dev.portolan.dns.plugin.QueryHandler;
-import dev.portolan.dns.plugin.WouldBlockSignal;
-import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.CacheHitCounter;
+import dev.portolan.dns.plugin.DnsExchange;
+import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.ServerBlockOptions;
+import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * The chained plugins of one server block. Shared by all zones and listeners of the block, and thread-safe.
+ * The chained plugins of one server block. Shared by all zones and listeners of the block, and
+ * thread-safe.
  */
 final class PluginChain {
     private static final Logger log = LoggerFactory.getLogger(PluginChain.class);
@@ -39,12 +40,14 @@ final class PluginChain {
     private final List<CacheHitCounter> cacheHitCounters;
 
     /**
- * Links the plugins.
- * @param plugins the plugins in chain order
- * @param metadataZones the zones whose queries get metadata
- */
+     * Links the plugins.
+     *
+     * @param plugins the plugins in chain order
+     * @param metadataZones the zones whose queries get metadata
+     */
     PluginChain(List<Plugin> plugins, List<DomainName> metadataZones, ServerBlockOptions options) {
-        QueryHandler handler = plugins.isEmpty() ? PluginChain::refuse : endOfChain(plugins.getLast());
+        QueryHandler handler =
+                plugins.isEmpty() ? PluginChain::refuse : endOfChain(plugins.getLast());
         for (int i = plugins.size() - 1; i >= 0; i--) {
             Plugin plugin = plugins.get(i);
             plugin.setNext(handler);
@@ -61,7 +64,8 @@ final class PluginChain {
         this.cacheHitObservers = plugins.stream().filter(Plugin::observesCacheHits).toList();
         this.mayBlock = plugins.stream().anyMatch(Plugin::mayBlock);
         this.isCacheable = metadataZones.isEmpty() && isCacheable(plugins, Plugin::cacheVersion);
-        this.isCacheablePerClient = metadataZones.isEmpty() && isCacheable(plugins, Plugin::clientCacheVersion);
+        this.isCacheablePerClient =
+                metadataZones.isEmpty() && isCacheable(plugins, Plugin::clientCacheVersion);
         this.cacheHitCounters =
                 plugins.stream()
                         .filter(CacheHitCounter.class::isInstance)
@@ -71,8 +75,9 @@ final class PluginChain {
     }
 
     /**
- * Returns the sum of all {@link Plugin#cacheVersion}s, or {@link Plugin#UNCACHEABLE} if responses must not be cached.
- */
+     * Returns the sum of all {@link Plugin#cacheVersion}s, or {@link Plugin#UNCACHEABLE} if
+     * responses must not be cached.
+     */
     long cacheVersion() {
         if (!isCacheable || !options.enabled().getAsBoolean()) {
             return Plugin.UNCACHEABLE;
@@ -85,8 +90,9 @@ final class PluginChain {
     }
 
     /**
- * Returns the sum of all {@link Plugin#clientCacheVersion}s, or {@link Plugin#UNCACHEABLE} if client-specific responses must not be cached.
- */
+     * Returns the sum of all {@link Plugin#clientCacheVersion}s, or {@link Plugin#UNCACHEABLE} if
+     * client-specific responses must not be cached.
+     */
     long clientCacheVersion() {
         if (!isCacheablePerClient || !options.enabled().getAsBoolean()) {
             return Plugin.UNCACHEABLE;
@@ -102,9 +108,7 @@ final class PluginChain {
         return plugins.stream().mapToLong(version).noneMatch(value -> value == Plugin.UNCACHEABLE);
     }
 
-    /**
- * Returns true if any plugin observes or counts response cache hits.
- */
+    /** Returns true if any plugin observes or counts response cache hits. */
     boolean reportsCacheHits() {
         return observesCacheHits() || !cacheHitCounters.isEmpty();
     }
@@ -119,18 +123,14 @@ final class PluginChain {
         }
     }
 
-    /**
- * Updates the plugins' metrics for a request that the response cache answered.
- */
+    /** Updates the plugins' metrics for a request that the response cache answered. */
     void countCacheHit(Request request) {
         for (CacheHitCounter counter : cacheHitCounters) {
             counter.countCacheHit(request);
         }
     }
 
-    /**
- * Lets each plugin add metadata, if metadata is enabled for the query's zone.
- */
+    /** Lets each plugin add metadata, if metadata is enabled for the query's zone. */
     void addMetadata(Request request) {
         for (DomainName zone : metadataZones) {
             if (request.query().name().isWithin(zone)) {
@@ -140,9 +140,7 @@ final class PluginChain {
         }
     }
 
-    /**
- * Returns the request with its EDNS payload size capped at this block's limit.
- */
+    /** Returns the request with its EDNS payload size capped at this block's limit. */
     Request capUdpPayload(Request request) {
         Optional<Query.Edns> edns = request.query().edns();
         return edns.isEmpty() || edns.get().payload() <= options.maxUdpBytes()
@@ -163,9 +161,10 @@ final class PluginChain {
     }
 
     /**
- * Runs the chain. An exception in a plugin is logged and results in SERVFAIL.
- * @throws WouldBlockSignal if the query would block an I/O thread
- */
+     * Runs the chain. An exception in a plugin is logged and results in SERVFAIL.
+     *
+     * @throws WouldBlockSignal if the query would block an I/O thread
+     */
     Reply serve(Request request) {
         if (!options.enabled().getAsBoolean()) {
             return refuse(request);
@@ -191,9 +190,7 @@ final class PluginChain {
         }
     }
 
-    /**
- * Returns the rules that decide when the TC flag is set.
- */
+    /** Returns the rules that decide when the TC flag is set. */
     AnswerRules rules() {
         return options.rules();
     }
@@ -210,9 +207,7 @@ final class PluginChain {
         return servesChaos;
     }
 
-    /**
- * Returns true if a cheap check suggests that this query will reach a blocking plugin.
- */
+    /** Returns true if a cheap check suggests that this query will reach a blocking plugin. */
     boolean mayBlock(Request request) {
         if (!mayBlock) {
             return false;

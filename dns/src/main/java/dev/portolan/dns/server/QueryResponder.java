@@ -1,9 +1,9 @@
 package dev.portolan.dns.server;
 
 import dev.portolan.dns.plugin.DnsExchange;
-import dev.portolan.dns.plugin.WouldBlockSignal;
-import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.ExtendedError;
 import dev.portolan.dns.wire.Query;
@@ -22,20 +22,21 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /**
- * The transport-independent query processing of one listener: routing, running the plugin chain and encoding. The router can be replaced at any time; a query in flight keeps the one it started with. Thread-safe.
+ * The transport-independent query processing of one listener: routing, running the plugin chain and
+ * encoding. The router can be replaced at any time; a query in flight keeps the one it started
+ * with. Thread-safe.
  */
 final class QueryResponder {
     private static final Reply REFUSED =
             Reply.failure(ResponseCode.REFUSED, ExtendedError.NOT_AUTHORITATIVE, "", "");
 
     /**
- * The maximum number of concurrent blocking queries, over all TCP, TLS, HTTPS or gRPC connections of the listener.
- */
+     * The maximum number of concurrent blocking queries, over all TCP, TLS, HTTPS or gRPC
+     * connections of the listener.
+     */
     static final int MAX_WAITING = 2048;
 
-    /**
- * The maximum number of concurrent zone transfers. Each holds a list of all its records.
- */
+    /** The maximum number of concurrent zone transfers. Each holds a list of all its records. */
     static final int MAX_TRANSFERS = 32;
 
     /** The reply to a query beyond one of these limits. */
@@ -51,8 +52,9 @@ final class QueryResponder {
     }
 
     /**
- * Acquires one of {@link #MAX_WAITING} permits. If it returns true, the caller must call {@link #endWait}.
- */
+     * Acquires one of {@link #MAX_WAITING} permits. If it returns true, the caller must call {@link
+     * #endWait}.
+     */
     boolean tryBeginWait(InetSocketAddress client) {
         return waiting.tryAcquire(client.getAddress());
     }
@@ -70,10 +72,11 @@ final class QueryResponder {
     }
 
     /**
- * A query that is decoded and routed, but not yet answered.
- * @param refusal the reply to send if there is no route
- * @param options the EDNS options that the transport adds to the reply
- */
+     * A query that is decoded and routed, but not yet answered.
+     *
+     * @param refusal the reply to send if there is no route
+     * @param options the EDNS options that the transport adds to the reply
+     */
     record RoutedQuery(
             Query query,
             Request.ConnectionInfo connectionInfo,
@@ -87,9 +90,7 @@ final class QueryResponder {
             return new RoutedQuery(query, connectionInfo, router, route, refusal, extended);
         }
 
-        /**
- * Returns a copy with the guard's rejection and cookie applied.
- */
+        /** Returns a copy with the guard's rejection and cookie applied. */
         RoutedQuery withVerdict(UdpGuard.Verdict verdict) {
             RoutedQuery allowed = verdict.rejection().map(this::refused).orElse(this);
             return verdict.cookie().map(allowed::with).orElse(allowed);
@@ -103,9 +104,7 @@ final class QueryResponder {
             return route.isPresent() && route.get().chain().mayBlock(route.get().request());
         }
 
-        /**
- * Returns true for a routed AXFR or IXFR, whose response can span several messages.
- */
+        /** Returns true for a routed AXFR or IXFR, whose response can span several messages. */
         boolean isTransfer() {
             return route.isPresent()
                     && (query.type() == RecordType.AXFR || query.type() == RecordType.IXFR);
@@ -113,8 +112,9 @@ final class QueryResponder {
     }
 
     /**
- * Routes a decoded query. Returns empty if decoding failed; call {@link #encodeError} in that case.
- */
+     * Routes a decoded query. Returns empty if decoding failed; call {@link #encodeError} in that
+     * case.
+     */
     Optional<RoutedQuery> prepare(
             QueryDecoder.Result decoded,
             InetSocketAddress client,
@@ -123,9 +123,7 @@ final class QueryResponder {
         return prepare(decoded, client, local, transport, Request.HttpHeaders.NONE);
     }
 
-    /**
- * Routes a query that arrived with HTTP headers.
- */
+    /** Routes a query that arrived with HTTP headers. */
     Optional<RoutedQuery> prepare(
             QueryDecoder.Result decoded,
             InetSocketAddress client,
@@ -137,21 +135,25 @@ final class QueryResponder {
         }
         Query query = valid.query();
         ZoneRouter current = router;
-        var connectionInfo = new Request.ConnectionInfo(client, local, transport, current.server(), headers);
+        var connectionInfo =
+                new Request.ConnectionInfo(client, local, transport, current.server(), headers);
         Optional<Reply> refusal = current.refusal(query);
         return Optional.of(
                 new RoutedQuery(
                         query,
                         connectionInfo,
                         current,
-                        refusal.isPresent() ? Optional.empty() : current.route(query, connectionInfo),
+                        refusal.isPresent()
+                                ? Optional.empty()
+                                : current.route(query, connectionInfo),
                         refusal.orElse(REFUSED),
                         List.of()));
     }
 
     /**
- * Encodes the error response to an invalid packet. Returns its length, or 0 if the packet gets no response.
- */
+     * Encodes the error response to an invalid packet. Returns its length, or 0 if the packet gets
+     * no response.
+     */
     int encodeError(QueryDecoder.Result decoded, ReplyEncoder encoder) {
         return decoded instanceof QueryDecoder.Result.Invalid invalid
                 ? encoder.encodeHeader(invalid)
@@ -159,11 +161,12 @@ final class QueryResponder {
     }
 
     /**
- * Serves the query and encodes the reply into the encoder's buffer.
- * @param receivedNanos the {@link System#nanoTime} at which the query arrived
- * @return the length of the response; 0 for none
- * @throws WouldBlockSignal if the query would block an I/O thread
- */
+     * Serves the query and encodes the reply into the encoder's buffer.
+     *
+     * @param receivedNanos the {@link System#nanoTime} at which the query arrived
+     * @return the length of the response; 0 for none
+     * @throws WouldBlockSignal if the query would block an I/O thread
+     */
     int answer(
             RoutedQuery routed,
             int requestBytes,
@@ -174,12 +177,12 @@ final class QueryResponder {
     }
 
     /**
- * Runs the plugin chain and adds the transport's EDNS options to the reply.
- * @throws WouldBlockSignal if the query would block an I/O thread
- */
+     * Runs the plugin chain and adds the transport's EDNS options to the reply.
+     *
+     * @throws WouldBlockSignal if the query would block an I/O thread
+     */
     Reply serve(RoutedQuery routed) {
-        Reply reply =
-                routed.route().isEmpty() ? routed.refusal() : serve(routed.route().get());
+        Reply reply = routed.route().isEmpty() ? routed.refusal() : serve(routed.route().get());
         for (EdnsOption option : routed.options()) {
             reply = reply.with(option);
         }
@@ -191,8 +194,9 @@ final class QueryResponder {
     }
 
     /**
- * Encodes a reply and notifies the observing plugins. Returns its length, or 0 if the query is dropped.
- */
+     * Encodes a reply and notifies the observing plugins. Returns its length, or 0 if the query is
+     * dropped.
+     */
     int encode(
             RoutedQuery routed,
             Reply reply,
@@ -208,7 +212,8 @@ final class QueryResponder {
         }
         ZoneRouter.Route route = routed.route().get();
         Query query = route.request().query();
-        int limit = transport == DnsTransport.UDP ? query.udpLimit() : ReplyEncoder.MAX_MESSAGE_BYTES;
+        int limit =
+                transport == DnsTransport.UDP ? query.udpLimit() : ReplyEncoder.MAX_MESSAGE_BYTES;
         int length =
                 route.chain().rules() == AnswerRules.RFC && !reply.answers().isEmpty()
                         ? encoder.encodeWithOptionalAdditional(query, reply, limit)
@@ -216,24 +221,26 @@ final class QueryResponder {
         if (route.chain().hasObservers()) {
             long durationNanos = System.nanoTime() - receivedNanos;
             route.chain()
-                    .observe(new DnsExchange(route.request(), reply, requestBytes, length, durationNanos));
+                    .observe(
+                            new DnsExchange(
+                                    route.request(), reply, requestBytes, length, durationNanos));
         }
         return length;
     }
 
-    /**
- * A callback that sends the message in the encoder's buffer.
- */
+    /** A callback that sends the message in the encoder's buffer. */
     @FunctionalInterface
     interface Output {
         void write(int length) throws IOException;
     }
 
-    /**
- * Sends a zone transfer over TCP, split into as many messages as needed (RFC 5936 §2.2).
- */
+    /** Sends a zone transfer over TCP, split into as many messages as needed (RFC 5936 §2.2). */
     void transfer(
-            RoutedQuery routed, int requestBytes, long receivedNanos, ReplyEncoder encoder, Output output)
+            RoutedQuery routed,
+            int requestBytes,
+            long receivedNanos,
+            ReplyEncoder encoder,
+            Output output)
             throws IOException {
         ZoneRouter.Route route = routed.route().orElseThrow();
         Reply reply = serve(route);
@@ -285,12 +292,19 @@ final class QueryResponder {
         } while (sent < answers);
         if (route.chain().hasObservers()) {
             long durationNanos = System.nanoTime() - receivedNanos;
-            route.chain().observe(new DnsExchange(route.request(), reply, requestBytes, bytes, durationNanos));
+            route.chain()
+                    .observe(
+                            new DnsExchange(
+                                    route.request(), reply, requestBytes, bytes, durationNanos));
         }
     }
 
     private static int refuse(
-            RoutedQuery routed, Reply reply, int requestBytes, long receivedNanos, ReplyEncoder encoder) {
+            RoutedQuery routed,
+            Reply reply,
+            int requestBytes,
+            long receivedNanos,
+            ReplyEncoder encoder) {
         int length = encoder.encode(routed.query(), reply, routed.query().udpLimit());
         routed.router()
                 .observeDropped(

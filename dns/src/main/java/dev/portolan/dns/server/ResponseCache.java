@@ -19,16 +19,17 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A cache of encoded UDP responses, keyed by the query bytes without the message ID. A hit skips decoding, the plugin chain and encoding. Unlike the {@code cache} plugin, it ignores TTLs: an entry is valid until a {@link Plugin#cacheVersion} of its server block changes.
- * 
- * <p>A query evicts another entry only on its second miss. Not thread-safe; each UDP listener has its own.
+ * A cache of encoded UDP responses, keyed by the query bytes without the message ID. A hit skips
+ * decoding, the plugin chain and encoding. Unlike the {@code cache} plugin, it ignores TTLs: an
+ * entry is valid until a {@link Plugin#cacheVersion} of its server block changes.
+ *
+ * <p>A query evicts another entry only on its second miss. Not thread-safe; each UDP listener has
+ * its own.
  */
 final class ResponseCache {
     private static final int SLOTS = 1 << 16;
 
-    /**
- * Larger responses are rare, and cost more to cache than to rebuild.
- */
+    /** Larger responses are rare, and cost more to cache than to rebuild. */
     private static final int MAX_RESPONSE_BYTES = 512;
 
     private static final int HEADER_BYTES = 12;
@@ -36,47 +37,36 @@ final class ResponseCache {
     private static final VarHandle LONG_VIEW =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /**
- * The size of a CPU cache line.
- */
+    /** The size of a CPU cache line. */
     private static final int CACHE_LINE_BYTES = 64;
 
-    /**
- * The associativity: each hash maps to a set of this many slots.
- */
+    /** The associativity: each hash maps to a set of this many slots. */
     private static final int WAYS = 4;
 
     private final @Nullable Entry[] slots = new @Nullable Entry[SLOTS];
 
-    /**
- * The query hash of the entry in each slot.
- */
+    /** The query hash of the entry in each slot. */
     private final int[] slotHashes = new int[SLOTS];
 
     /**
- * The hash of each packet in the current batch. {@link #batchEntries} holds the candidate entries.
- */
+     * The hash of each packet in the current batch. {@link #batchEntries} holds the candidate
+     * entries.
+     */
     private final int[] batchHashes = new int[UdpSocket.BATCH_SIZE];
 
     private final @Nullable Entry[] batchEntries = new @Nullable Entry[UdpSocket.BATCH_SIZE];
 
-    /**
- * Sink for prefetch reads. Without a visible use, the JIT removes them.
- */
+    /** Sink for prefetch reads. Without a visible use, the JIT removes them. */
     @SuppressWarnings("UnusedVariable")
     private int prefetchSink;
 
-    /**
- * The hashes of recent misses that found their set full. Each hash is stored in two slots.
- */
+    /** The hashes of recent misses that found their set full. Each hash is stored in two slots. */
     private final int[] recentMisses = new int[SLOTS];
 
     private @Nullable ZoneRouter router;
     private int hash;
 
-    /**
- * A cached response and the conditions under which it is valid.
- */
+    /** A cached response and the conditions under which it is valid. */
     static final class Entry {
         private final byte[] bytes;
         private final int responseLength;
@@ -85,17 +75,19 @@ final class ResponseCache {
         private final @Nullable ClientScope scope;
 
         /**
- * The request and reply to report on a hit. Null if no plugin needs them, because they dominate the size of an entry.
- */
+         * The request and reply to report on a hit. Null if no plugin needs them, because they
+         * dominate the size of an entry.
+         */
         private final @Nullable Original original;
 
         private record Original(Request request, Reply reply) {}
 
         /**
- * Creates an entry.
- * @param bytes the response, followed by the query without its ID
- * @param responseLength the length of the response
- */
+         * Creates an entry.
+         *
+         * @param bytes the response, followed by the query without its ID
+         * @param responseLength the length of the response
+         */
         Entry(byte[] bytes, int responseLength, ZoneRouter.Route route, Reply reply, long version) {
             this.bytes = bytes;
             this.responseLength = responseLength;
@@ -117,8 +109,9 @@ final class ResponseCache {
         }
 
         /**
- * Copies the ID from {@code packet} into the response, and returns the internal array. The response is its first {@link #length} bytes.
- */
+         * Copies the ID from {@code packet} into the response, and returns the internal array. The
+         * response is its first {@link #length} bytes.
+         */
         byte[] responseFor(byte[] packet) {
             bytes[0] = packet[0];
             bytes[1] = packet[1];
@@ -129,9 +122,7 @@ final class ResponseCache {
             return responseLength;
         }
 
-        /**
- * Reports a cache hit to the plugins that observe or count hits.
- */
+        /** Reports a cache hit to the plugins that observe or count hits. */
         void reportHit(InetSocketAddress client, int requestBytes, long receivedNanos) {
             if (original == null) {
                 return;
@@ -152,9 +143,11 @@ final class ResponseCache {
     }
 
     /**
- * Looks up the candidate entries for a whole batch and loads them into the CPU cache. With many names, each lookup misses the CPU cache; batching lets these memory accesses overlap.
- * @param current the active router; the cache is cleared if it has changed
- */
+     * Looks up the candidate entries for a whole batch and loads them into the CPU cache. With many
+     * names, each lookup misses the CPU cache; batching lets these memory accesses overlap.
+     *
+     * @param current the active router; the cache is cleared if it has changed
+     */
     void prefetch(ZoneRouter current, byte[][] packets, int[] lengths, int count) {
         if (router != current) {
             router = current;
@@ -171,7 +164,9 @@ final class ResponseCache {
         for (int i = 0; i < count; i++) {
             Entry entry = batchEntries[i];
             if (entry != null) {
-                for (int position = 0; position < entry.bytes.length; position += CACHE_LINE_BYTES) {
+                for (int position = 0;
+                        position < entry.bytes.length;
+                        position += CACHE_LINE_BYTES) {
                     sum += entry.bytes[position];
                 }
             }
@@ -180,22 +175,24 @@ final class ResponseCache {
     }
 
     /**
- * Returns the valid entry for a packet, or null on a miss. After a miss, the caller may call {@link #put}.
- * @param index the packet's index in the batch passed to {@link #prefetch}
- */
+     * Returns the valid entry for a packet, or null on a miss. After a miss, the caller may call
+     * {@link #put}.
+     *
+     * @param index the packet's index in the batch passed to {@link #prefetch}
+     */
     @Nullable Entry find(int index, byte[] packet, int length, InetSocketAddress client) {
         hash = batchHashes[index];
         Entry entry = batchEntries[index];
-        return entry != null && entry.matches(packet, length) && entry.isValidFor(client) ? entry : null;
+        return entry != null && entry.matches(packet, length) && entry.isValidFor(client)
+                ? entry
+                : null;
     }
 
     private static int setStart(int hash) {
         return hash & (SLOTS - WAYS);
     }
 
-    /**
- * Returns the slot with this hash, or else a free slot, or else the slot to evict.
- */
+    /** Returns the slot with this hash, or else a free slot, or else the slot to evict. */
     private int slot(int hash) {
         int setStart = setStart(hash);
         for (int position = setStart; position < setStart + WAYS; position++) {
@@ -207,8 +204,9 @@ final class ResponseCache {
     }
 
     /**
- * Returns true if the current query did not miss recently, and records the miss. With two slots, one usually survives collisions.
- */
+     * Returns true if the current query did not miss recently, and records the miss. With two
+     * slots, one usually survives collisions.
+     */
     private boolean isFirstMiss() {
         int firstSlot = hash & SLOTS - 1;
         int secondSlot = hash >>> Short.SIZE;
@@ -219,9 +217,10 @@ final class ResponseCache {
     }
 
     /**
- * Caches the response to the packet last passed to {@link #find}, if it is cacheable.
- * @param before the chain's versions from before it served the query
- */
+     * Caches the response to the packet last passed to {@link #find}, if it is cacheable.
+     *
+     * @param before the chain's versions from before it served the query
+     */
     void put(
             QueryResponder.RoutedQuery routed,
             Versions before,
@@ -254,8 +253,8 @@ final class ResponseCache {
     }
 
     /**
- * A snapshot of a chain's {@link Plugin#cacheVersion} and {@link Plugin#clientCacheVersion}.
- */
+     * A snapshot of a chain's {@link Plugin#cacheVersion} and {@link Plugin#clientCacheVersion}.
+     */
     record Versions(long shared, long perClient) {
         static final Versions NONE = new Versions(Plugin.UNCACHEABLE, Plugin.UNCACHEABLE);
 
@@ -279,8 +278,9 @@ final class ResponseCache {
     }
 
     /**
- * Detects 0x20 case randomization. Such queries do not repeat byte for byte, so caching them is useless.
- */
+     * Detects 0x20 case randomization. Such queries do not repeat byte for byte, so caching them is
+     * useless.
+     */
     private static boolean hasUpperCase(byte[] packet, int end) {
         for (int i = HEADER_BYTES; i < end; i++) {
             if (packet[i] >= 'A' && packet[i] <= 'Z') {
@@ -291,8 +291,9 @@ final class ResponseCache {
     }
 
     /**
- * Hashes the packet without its ID, eight bytes at a time. The last read may overlap the previous one.
- */
+     * Hashes the packet without its ID, eight bytes at a time. The last read may overlap the
+     * previous one.
+     */
     private static int hash(byte[] packet, int length) {
         if (length < HEADER_BYTES) {
             return 0;

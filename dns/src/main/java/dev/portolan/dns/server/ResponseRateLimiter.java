@@ -4,7 +4,9 @@ import java.net.InetAddress;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * A lock-free limiter for responses per client network (IPv4 /24, IPv6 /56). Uses the generic cell rate algorithm with a burst of one second. A secretly seeded hash maps networks to {@link #SLOTS} slots, so two networks occasionally share a limit.
+ * A lock-free limiter for responses per client network (IPv4 /24, IPv6 /56). Uses the generic cell
+ * rate algorithm with a burst of one second. A secretly seeded hash maps networks to {@link #SLOTS}
+ * slots, so two networks occasionally share a limit.
  */
 final class ResponseRateLimiter {
     private static final int SLOTS = 1 << 16;
@@ -12,8 +14,9 @@ final class ResponseRateLimiter {
     private static final int IPV6_PREFIX_BYTES = 7;
 
     /**
- * The theoretical arrival time of each slot: the time at which its past responses are paid off at the allowed rate.
- */
+     * The theoretical arrival time of each slot: the time at which its past responses are paid off
+     * at the allowed rate.
+     */
     private final AtomicLongArray arrivalTimes = new AtomicLongArray(SLOTS);
 
     private final long nanosPerResponse;
@@ -21,9 +24,10 @@ final class ResponseRateLimiter {
     private final long startNanos;
 
     /**
- * Creates a limiter.
- * @param nowNanos the current {@link System#nanoTime}
- */
+     * Creates a limiter.
+     *
+     * @param nowNanos the current {@link System#nanoTime}
+     */
     ResponseRateLimiter(int repliesPerSecond, long seed, long nowNanos) {
         this.nanosPerResponse = NANOS_PER_SECOND / repliesPerSecond;
         this.seed = seed;
@@ -31,9 +35,10 @@ final class ResponseRateLimiter {
     }
 
     /**
- * Returns true, and counts the response, if the client's network is within the limit.
- * @param nowNanos the current {@link System#nanoTime}
- */
+     * Returns true, and counts the response, if the client's network is within the limit.
+     *
+     * @param nowNanos the current {@link System#nanoTime}
+     */
     boolean tryAcquire(InetAddress client, long nowNanos) {
         int slot = slot(client);
         long elapsedNanos = nowNanos - startNanos;

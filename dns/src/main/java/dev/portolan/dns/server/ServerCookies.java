@@ -11,7 +11,9 @@ import java.time.InstantSource;
 import java.util.Arrays;
 
 /**
- * A generator and verifier of DNS server cookies. Uses the RFC 9018 format, so that other implementations behind the same address accept them: SipHash-2-4 over the client cookie, a timestamp and the client address. Thread-safe.
+ * A generator and verifier of DNS server cookies. Uses the RFC 9018 format, so that other
+ * implementations behind the same address accept them: SipHash-2-4 over the client cookie, a
+ * timestamp and the client address. Thread-safe.
  */
 final class ServerCookies {
     private static final int CLIENT_COOKIE_BYTES = 8;
@@ -24,35 +26,27 @@ final class ServerCookies {
     private final byte[] secret;
     private final InstantSource clock;
 
-    /**
- * Creates an instance with a 16-byte secret.
- */
+    /** Creates an instance with a 16-byte secret. */
     ServerCookies(byte[] secret, InstantSource clock) {
         this.secret = secret.clone();
         this.clock = clock;
     }
 
-    /**
- * The result of checking a query's cookie.
- */
+    /** The result of checking a query's cookie. */
     enum Validity {
-        /**
- * Issued to this client address by a server with the same secret.
- */
+        /** Issued to this client address by a server with the same secret. */
         VALID,
-        /**
- * The server cookie is missing, expired or wrong.
- */
+        /** The server cookie is missing, expired or wrong. */
         UNKNOWN,
-        /**
- * The option has an invalid length, which requires FORMERR (RFC 7873 §5.2.2).
- */
+        /** The option has an invalid length, which requires FORMERR (RFC 7873 §5.2.2). */
         MALFORMED
     }
 
     Validity check(EdnsOption option, byte[] clientAddress) {
         byte[] cookie = option.data();
-        if (cookie.length != CLIENT_COOKIE_BYTES && (cookie.length < 2 * CLIENT_COOKIE_BYTES || cookie.length > 5 * CLIENT_COOKIE_BYTES)) {
+        if (cookie.length != CLIENT_COOKIE_BYTES
+                && (cookie.length < 2 * CLIENT_COOKIE_BYTES
+                        || cookie.length > 5 * CLIENT_COOKIE_BYTES)) {
             return Validity.MALFORMED;
         }
         if (cookie.length != FULL_COOKIE_BYTES || cookie[CLIENT_COOKIE_BYTES] != VERSION) {
@@ -63,17 +57,20 @@ final class ServerCookies {
                 ageSeconds <= MAX_AGE_SECONDS
                         && ageSeconds >= -MAX_CLOCK_SKEW_SECONDS
                         && MessageDigest.isEqual(
-                                hash(cookie, clientAddress), Arrays.copyOfRange(cookie, HASH_OFFSET, FULL_COOKIE_BYTES));
+                                hash(cookie, clientAddress),
+                                Arrays.copyOfRange(cookie, HASH_OFFSET, FULL_COOKIE_BYTES));
         return isValid ? Validity.VALID : Validity.UNKNOWN;
     }
 
-    /**
- * Returns an option with the client cookie followed by a fresh server cookie.
- */
+    /** Returns an option with the client cookie followed by a fresh server cookie. */
     EdnsOption issue(EdnsOption queryCookie, byte[] clientAddress) {
-        byte[] cookie = Arrays.copyOf(Arrays.copyOf(queryCookie.data(), CLIENT_COOKIE_BYTES), FULL_COOKIE_BYTES);
+        byte[] cookie =
+                Arrays.copyOf(
+                        Arrays.copyOf(queryCookie.data(), CLIENT_COOKIE_BYTES), FULL_COOKIE_BYTES);
         cookie[CLIENT_COOKIE_BYTES] = VERSION;
-        ByteBuffer.wrap(cookie).putInt(CLIENT_COOKIE_BYTES + 4, nowSeconds()).put(HASH_OFFSET, hash(cookie, clientAddress));
+        ByteBuffer.wrap(cookie)
+                .putInt(CLIENT_COOKIE_BYTES + 4, nowSeconds())
+                .put(HASH_OFFSET, hash(cookie, clientAddress));
         return new EdnsOption(EdnsOption.COOKIE, cookie);
     }
 
@@ -87,9 +84,7 @@ final class ServerCookies {
         return result;
     }
 
-    /**
- * Returns the epoch seconds modulo 2^32. Comparing by subtraction handles the wraparound.
- */
+    /** Returns the epoch seconds modulo 2^32. Comparing by subtraction handles the wraparound. */
     private int nowSeconds() {
         return (int) clock.instant().getEpochSecond();
     }

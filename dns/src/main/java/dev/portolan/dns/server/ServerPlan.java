@@ -7,6 +7,7 @@ import java.util.Map;
 
 /**
  * A validated Corefile, ready to serve but without open sockets.
+ *
  * @param routers the router of each listen address
  * @param listenerOptions the options of each listen address
  * @param context the tasks, endpoints and settings that the plugins registered

@@ -2,19 +2,19 @@ package dev.portolan.dns.server;
 
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
+import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.KnownDirectives;
-import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.corefile.ServerBlock;
 import dev.portolan.dns.corefile.ServerKey;
-import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.plugin.BuiltInDnsPlugins;
 import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.Plugin;
-import dev.portolan.dns.plugin.BuiltInDnsPlugins;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.ServerContext;
 import dev.portolan.dns.plugin.ServerContext.ServedBlock;
-import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.DomainName;
 
@@ -28,7 +28,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A builder that sets up the plugins of a Corefile and produces a {@link ServerPlan}. Collects all errors instead of stopping at the first.
+ * A builder that sets up the plugins of a Corefile and produces a {@link ServerPlan}. Collects all
+ * errors instead of stopping at the first.
  */
 final class ServerPlanner {
     private final PluginServices services;
@@ -48,12 +49,15 @@ final class ServerPlanner {
     }
 
     /**
- * Builds the plan without opening sockets.
- * @param dnsPort the port for keys that have none
- * @param defaultHost the listen address for blocks without {@code bind}; empty for all addresses
- * @throws CorefileException with the errors of all directives
- */
-    static ServerPlan plan(Corefile corefile, PluginServices services, int dnsPort, String defaultHost) {
+     * Builds the plan without opening sockets.
+     *
+     * @param dnsPort the port for keys that have none
+     * @param defaultHost the listen address for blocks without {@code bind}; empty for all
+     *     addresses
+     * @throws CorefileException with the errors of all directives
+     */
+    static ServerPlan plan(
+            Corefile corefile, PluginServices services, int dnsPort, String defaultHost) {
         var planner = new ServerPlanner(services, dnsPort, defaultHost);
         planner.context.setCorefileDigest(corefile::digest);
         corefile.blocks().forEach(planner::addBlock);
@@ -75,7 +79,8 @@ final class ServerPlanner {
         List<Plugin> plugins = setUpPlugins(definition, zones);
         var candidate =
                 new ZoneRouter.Candidate(
-                        new PluginChain(plugins, context.takeMetadataZones(), context.takeBlockOptions()),
+                        new PluginChain(
+                                plugins, context.takeMetadataZones(), context.takeBlockOptions()),
                         context.takeViewFilter());
         List<String> names = plugins.stream().map(Plugin::name).toList();
         UnaryOperator<ListenerOptions> configure = context.takeListenerChanges();
@@ -87,15 +92,14 @@ final class ServerPlanner {
                 for (ListenAddress address : addresses(token, key, hosts)) {
                     addRoute(token, key, address, candidate);
                     configureListener(token, key, address, configure);
-                    context.addServedBlock(new ServedBlock(address.toString(), key.zone(), view, names));
+                    context.addServedBlock(
+                            new ServedBlock(address.toString(), key.zone(), view, names));
                 }
             }
         });
     }
 
-    /**
- * Returns the name of the block's view, or an empty string.
- */
+    /** Returns the name of the block's view, or an empty string. */
     private static String viewName(ServerBlock definition) {
         return definition.named("view").stream()
                 .flatMap(directive -> directive.argValues().stream())
@@ -115,17 +119,24 @@ final class ServerPlanner {
     }
 
     /**
- * Applies a block's listener options. Conflicting TLS settings are an error, because an address has only one certificate.
- */
+     * Applies a block's listener options. Conflicting TLS settings are an error, because an address
+     * has only one certificate.
+     */
     private void configureListener(
-            CorefileToken token, ServerKey key, ListenAddress address, UnaryOperator<ListenerOptions> configure) {
+            CorefileToken token,
+            ServerKey key,
+            ListenAddress address,
+            UnaryOperator<ListenerOptions> configure) {
         ListenerOptions before = listenerOptions.getOrDefault(address, ListenerOptions.DEFAULT);
         ListenerOptions after = configure.apply(before);
         listenerOptions.put(address, after);
         if (address.scheme() != ListenAddress.Scheme.DNS
                 && before.tls().isPresent()
                 && !after.tls().equals(before.tls())) {
-            addProblem(token, key, ": another server block of " + address + " has different TLS settings");
+            addProblem(
+                    token,
+                    key,
+                    ": another server block of " + address + " has different TLS settings");
         }
     }
 
@@ -141,15 +152,21 @@ final class ServerPlanner {
         return keys;
     }
 
-    private void addRoute(CorefileToken token, ServerKey key, ListenAddress address, ZoneRouter.Candidate candidate) {
-        chainsByAddress.computeIfAbsent(address, unused -> new HashMap<>())
+    private void addRoute(
+            CorefileToken token,
+            ServerKey key,
+            ListenAddress address,
+            ZoneRouter.Candidate candidate) {
+        chainsByAddress
+                .computeIfAbsent(address, unused -> new HashMap<>())
                 .computeIfAbsent(key.zone(), zone -> new ArrayList<>())
                 .add(candidate);
         if (candidate.view().isEmpty()) {
             var binding = new ZoneConflicts.ZoneBinding(key.zone(), address);
-            zoneConflicts.register(binding)
-                    .ifPresent(
-                            conflict -> addProblem(token, "cannot serve " + binding + " - " + conflict));
+            zoneConflicts
+                    .register(binding)
+                    .ifPresent(conflict ->
+                            addProblem(token, "cannot serve " + binding + " - " + conflict));
         }
     }
 
@@ -176,7 +193,11 @@ final class ServerPlanner {
             String name, List<Directive> directives, List<DomainName> zones) {
         Optional<PluginSetup> setup = BuiltInDnsPlugins.find(name);
         if (setup.isEmpty()) {
-            problems.addAll(directives.getFirst().error(BuiltInDnsPlugins.unsupportedMessage(name)).problems());
+            problems.addAll(
+                    directives
+                            .getFirst()
+                            .error(BuiltInDnsPlugins.unsupportedMessage(name))
+                            .problems());
             return Optional.empty();
         }
         try {

@@ -18,19 +18,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A DNS connection over TCP or TLS (RFC 7766). Non-blocking queries are answered in order, with one write for each batch of pipelined queries. Queries that may block run on virtual threads ({@link TcpQueryDispatcher}) and are answered out of order.
- * 
- * <p>Reading pauses while the client does not read its responses ({@link TcpResponseWriter}) or has too many queries in flight. Confined to the event loop.
+ * A DNS connection over TCP or TLS (RFC 7766). Non-blocking queries are answered in order, with one
+ * write for each batch of pipelined queries. Queries that may block run on virtual threads ({@link
+ * TcpQueryDispatcher}) and are answered out of order.
+ *
+ * <p>Reading pauses while the client does not read its responses ({@link TcpResponseWriter}) or has
+ * too many queries in flight. Confined to the event loop.
  */
 final class TcpConnection {
-    /**
- * The maximum number of blocking queries in flight. At the limit, reading pauses.
- */
+    /** The maximum number of blocking queries in flight. At the limit, reading pauses. */
     static final int MAX_WAITING = 128;
 
-    /**
- * The size of the length field before each message (RFC 1035 §4.2.2).
- */
+    /** The size of the length field before each message (RFC 1035 §4.2.2). */
     static final int LENGTH_PREFIX_BYTES = 2;
 
     private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
@@ -38,9 +37,10 @@ final class TcpConnection {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /**
- * The state that all connections of a listener share.
- * @param openConnections the number of open connections
- */
+     * The state that all connections of a listener share.
+     *
+     * @param openConnections the number of open connections
+     */
     record SharedState(PlainDnsListener.ListenerContext context, AtomicInteger openConnections) {
         QueryResponder responder() {
             return context.responder();
@@ -50,11 +50,10 @@ final class TcpConnection {
             return context.encoders();
         }
 
-        /**
- * Returns the idle timeout, which is shortened above half the connection limit.
- */
+        /** Returns the idle timeout, which is shortened above half the connection limit. */
         Duration idleTimeout(ListenerOptions options) {
-            boolean shorten = isUnderLoad() && options.idleTimeout().compareTo(IDLE_TIMEOUT_UNDER_LOAD) > 0;
+            boolean shorten =
+                    isUnderLoad() && options.idleTimeout().compareTo(IDLE_TIMEOUT_UNDER_LOAD) > 0;
             return shorten ? IDLE_TIMEOUT_UNDER_LOAD : options.idleTimeout();
         }
 
@@ -74,33 +73,27 @@ final class TcpConnection {
     private final TcpResponseWriter writer;
     private final SelectionKey key;
 
-    /**
- * Input that is not yet processed: a partial query, or queries held back by backpressure.
- */
+    /** Input that is not yet processed: a partial query, or queries held back by backpressure. */
     private ByteBuffer pendingInput = EMPTY;
 
-    /**
- * The number of queries read so far.
- */
+    /** The number of queries read so far. */
     private int queryCount;
 
-    /**
- * True once the client has closed its side of the connection.
- */
+    /** True once the client has closed its side of the connection. */
     private boolean inputClosed;
 
-    /**
- * True if the connection accepts no more queries and closes after those in flight.
- */
+    /** True if the connection accepts no more queries and closes after those in flight. */
     private boolean isDraining;
 
-    /**
- * The {@link System#nanoTime} of the last activity.
- */
+    /** The {@link System#nanoTime} of the last activity. */
     private long idleSinceNanos = System.nanoTime();
 
     private TcpConnection(
-            SocketChannel channel, NonBlockingStream stream, ListenerOptions options, SharedState shared, TcpEventLoop loop)
+            SocketChannel channel,
+            NonBlockingStream stream,
+            ListenerOptions options,
+            SharedState shared,
+            TcpEventLoop loop)
             throws IOException {
         this.channel = channel;
         this.stream = stream;
@@ -116,11 +109,17 @@ final class TcpConnection {
     }
 
     /**
- * Registers a connection with the loop, which serves it until the client closes it, times out, or sends a message that is not a query.
- * @param stream the plaintext or TLS stream on the channel
- */
+     * Registers a connection with the loop, which serves it until the client closes it, times out,
+     * or sends a message that is not a query.
+     *
+     * @param stream the plaintext or TLS stream on the channel
+     */
     static void serve(
-            SocketChannel channel, NonBlockingStream stream, ListenerOptions options, SharedState shared, TcpEventLoop loop)
+            SocketChannel channel,
+            NonBlockingStream stream,
+            ListenerOptions options,
+            SharedState shared,
+            TcpEventLoop loop)
             throws IOException {
         try {
             var connection = new TcpConnection(channel, stream, options, shared, loop);
@@ -135,8 +134,9 @@ final class TcpConnection {
     }
 
     /**
- * Flushes, reads and answers as much as possible without blocking, then updates the selector interest.
- */
+     * Flushes, reads and answers as much as possible without blocking, then updates the selector
+     * interest.
+     */
     private void processIo() {
         try {
             if (writer.flush()) {
@@ -170,9 +170,7 @@ final class TcpConnection {
         return !isDraining && dispatcher.inFlight() < MAX_WAITING && !writer.isBlocked();
     }
 
-    /**
- * Answers the pending input first, then reads and answers new queries.
- */
+    /** Answers the pending input first, then reads and answers new queries. */
     private void readAndAnswer() throws IOException {
         ByteBuffer input = buffers.input.clear().put(pendingInput);
         pendingInput = EMPTY;
@@ -211,7 +209,8 @@ final class TcpConnection {
 
     private static boolean hasMessage(ByteBuffer input) {
         return input.remaining() >= LENGTH_PREFIX_BYTES
-                && input.remaining() - LENGTH_PREFIX_BYTES >= (input.getShort(input.position()) & 0xffff);
+                && input.remaining() - LENGTH_PREFIX_BYTES
+                        >= (input.getShort(input.position()) & 0xffff);
     }
 
     private void send(ByteBuffer message) {
@@ -226,9 +225,11 @@ final class TcpConnection {
     }
 
     /**
- * Sends a response from a virtual thread. Must run on the event loop.
- * @param flushed completes with true when the message is flushed, or with false if the connection closes
- */
+     * Sends a response from a virtual thread. Must run on the event loop.
+     *
+     * @param flushed completes with true when the message is flushed, or with false if the
+     *     connection closes
+     */
     void send(ByteBuffer message, CompletableFuture<Boolean> flushed) {
         if (!channel.isOpen()) {
             flushed.complete(false);
@@ -239,9 +240,7 @@ final class TcpConnection {
         processIo();
     }
 
-    /**
- * Resumes processing after a query has finished on a virtual thread.
- */
+    /** Resumes processing after a query has finished on a virtual thread. */
     void onQueryCompleted() {
         idleSinceNanos = System.nanoTime();
         if (channel.isOpen()) {
@@ -249,32 +248,34 @@ final class TcpConnection {
         }
     }
 
-    /**
- * Closes the connection if the read, idle or write timeout has expired.
- */
+    /** Closes the connection if the read, idle or write timeout has expired. */
     void checkTimeouts(long nowNanos) {
-        Duration timeout = queryCount == 0 ? options.readTimeout() : isDraining ? options.idleTimeout() : shared.idleTimeout(options);
+        Duration timeout =
+                queryCount == 0
+                        ? options.readTimeout()
+                        : isDraining ? options.idleTimeout() : shared.idleTimeout(options);
         boolean readTimedOut = nowNanos - idleSinceNanos > timeout.toNanos();
         boolean writeTimedOut = writer.isBlockedLongerThan(options.writeTimeout(), nowNanos);
         if (writeTimedOut || (readTimedOut && (dispatcher.inFlight() == 0 || isDraining))) {
             close();
-        } else if (readTimedOut && pendingInput.hasRemaining() && dispatcher.inFlight() < MAX_WAITING) {
+        } else if (readTimedOut
+                && pendingInput.hasRemaining()
+                && dispatcher.inFlight() < MAX_WAITING) {
             drain(); // The client stalled in the middle of a query.
         }
     }
 
     /**
- * Returns the {@link System#nanoTime} at which the connection became idle, or empty while it is busy.
- */
+     * Returns the {@link System#nanoTime} at which the connection became idle, or empty while it is
+     * busy.
+     */
     OptionalLong idleSince() {
         return dispatcher.inFlight() == 0 && !writer.isBlocked()
                 ? OptionalLong.of(idleSinceNanos)
                 : OptionalLong.empty();
     }
 
-    /**
- * Answers the queries received so far, and closes once none is in flight.
- */
+    /** Answers the queries received so far, and closes once none is in flight. */
     void drain() {
         processIo();
         isDraining = true;

@@ -23,7 +23,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /**
- * A selector thread that serves many TCP connections. Other threads act on a connection by submitting tasks.
+ * A selector thread that serves many TCP connections. Other threads act on a connection by
+ * submitting tasks.
  */
 final class TcpEventLoop implements Executor {
     private static final Logger log = LoggerFactory.getLogger(TcpEventLoop.class);
@@ -34,9 +35,7 @@ final class TcpEventLoop implements Executor {
     private final Thread thread;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    /**
- * This field and the following ones are confined to the loop's thread.
- */
+    /** This field and the following ones are confined to the loop's thread. */
     private final Set<TcpConnection> connections = new HashSet<>();
 
     private final ScratchBuffers buffers = new ScratchBuffers();
@@ -44,19 +43,17 @@ final class TcpEventLoop implements Executor {
     private boolean shuttingDown;
     private long shutdownDeadlineNanos;
 
-    /**
- * The buffers that the connections of one loop use in turn.
- */
+    /** The buffers that the connections of one loop use in turn. */
     static final class ScratchBuffers {
         final ReplyEncoder encoder = new ReplyEncoder();
         final byte[] query = new byte[ReplyEncoder.MAX_MESSAGE_BYTES];
 
-        /**
- * Large enough for a partial query plus the next read.
- */
+        /** Large enough for a partial query plus the next read. */
         final ByteBuffer input =
                 ByteBuffer.allocateDirect(
-                        TcpConnection.LENGTH_PREFIX_BYTES + ReplyEncoder.MAX_MESSAGE_BYTES + NonBlockingStream.READ_BUFFER_BYTES);
+                        TcpConnection.LENGTH_PREFIX_BYTES
+                                + ReplyEncoder.MAX_MESSAGE_BYTES
+                                + NonBlockingStream.READ_BUFFER_BYTES);
 
         final ByteBuffer output = ByteBuffer.allocateDirect(2 * ReplyEncoder.MAX_MESSAGE_BYTES);
         final TlsStream.Buffers tls = new TlsStream.Buffers();
@@ -76,8 +73,8 @@ final class TcpEventLoop implements Executor {
     }
 
     /**
- * Queues a task for the loop's thread. Tasks submitted after shutdown has completed never run.
- */
+     * Queues a task for the loop's thread. Tasks submitted after shutdown has completed never run.
+     */
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
@@ -87,8 +84,8 @@ final class TcpEventLoop implements Executor {
     }
 
     /**
- * Registers a channel. The callback runs on the loop's thread whenever the channel is ready.
- */
+     * Registers a channel. The callback runs on the loop's thread whenever the channel is ready.
+     */
     SelectionKey register(SelectableChannel channel, int operations, Runnable onReady)
             throws IOException {
         return channel.configureBlocking(false).register(selector, operations, onReady);
@@ -110,9 +107,10 @@ final class TcpEventLoop implements Executor {
     }
 
     /**
- * Closes the connection that has been idle longest.
- * @return false if all connections are busy
- */
+     * Closes the connection that has been idle longest.
+     *
+     * @return false if all connections are busy
+     */
     boolean evictIdleConnection() {
         long now = System.nanoTime();
         Optional<TcpConnection> longestIdle =
@@ -126,8 +124,9 @@ final class TcpEventLoop implements Executor {
     }
 
     /**
- * Starts to drain all connections. The thread ends after the last one closes, or at the timeout.
- */
+     * Starts to drain all connections. The thread ends after the last one closes, or at the
+     * timeout.
+     */
     void shutdown(Duration timeout) {
         execute(() -> {
             shuttingDown = true;
@@ -137,8 +136,9 @@ final class TcpEventLoop implements Executor {
     }
 
     /**
- * Waits for the thread and closes the remaining connections. Call this after {@link #shutdown}, and after the accepting loop has ended.
- */
+     * Waits for the thread and closes the remaining connections. Call this after {@link #shutdown},
+     * and after the accepting loop has ended.
+     */
     void join() throws IOException, InterruptedException {
         thread.join();
         runTasks();
@@ -148,7 +148,8 @@ final class TcpEventLoop implements Executor {
 
     private void run() {
         lastCheckNanos = System.nanoTime();
-        while (!shuttingDown || (!connections.isEmpty() && System.nanoTime() < shutdownDeadlineNanos)) {
+        while (!shuttingDown
+                || (!connections.isEmpty() && System.nanoTime() < shutdownDeadlineNanos)) {
             try {
                 selector.select(
                         key -> run((Runnable) key.attachment()),

@@ -1,8 +1,8 @@
 package dev.portolan.dns.server;
 
 import dev.portolan.dns.plugin.ListenerOptions;
-import dev.portolan.dns.socket.PlaintextStream;
 import dev.portolan.dns.socket.NonBlockingStream;
+import dev.portolan.dns.socket.PlaintextStream;
 import dev.portolan.dns.socket.TlsStream;
 
 import org.slf4j.Logger;
@@ -21,7 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A listener for DNS over TCP or TLS (RFC 7858) that distributes connections over a few {@link TcpEventLoop}s. Above half of {@link #MAX_CONNECTIONS}, the idle timeout is shortened. At the limit, a new connection evicts the longest idle one on its loop.
+ * A listener for DNS over TCP or TLS (RFC 7858) that distributes connections over a few {@link
+ * TcpEventLoop}s. Above half of {@link #MAX_CONNECTIONS}, the idle timeout is shortened. At the
+ * limit, a new connection evicts the longest idle one on its loop.
  */
 final class TcpListener implements DnsListener {
     static final int MAX_CONNECTIONS = 4096;
@@ -41,9 +43,7 @@ final class TcpListener implements DnsListener {
     private volatile ListenerOptions options;
     private boolean started;
 
-    /**
- * The round-robin position. Confined to the first loop, which accepts connections.
- */
+    /** The round-robin position. Confined to the first loop, which accepts connections. */
     private int nextLoop;
 
     private TcpListener(
@@ -61,25 +61,29 @@ final class TcpListener implements DnsListener {
         this.options = options;
     }
 
-    /**
- * Binds a plaintext listener.
- */
-    static TcpListener open(InetSocketAddress address, PlainDnsListener.ListenerContext context, ListenerOptions options)
+    /** Binds a plaintext listener. */
+    static TcpListener open(
+            InetSocketAddress address,
+            PlainDnsListener.ListenerContext context,
+            ListenerOptions options)
             throws IOException {
         return open(address, context, false, options);
     }
 
-    /**
- * Binds a TLS listener, which uses plaintext if the options have no certificate.
- */
+    /** Binds a TLS listener, which uses plaintext if the options have no certificate. */
     static TcpListener openTls(
-            InetSocketAddress address, PlainDnsListener.ListenerContext context, ListenerOptions options)
+            InetSocketAddress address,
+            PlainDnsListener.ListenerContext context,
+            ListenerOptions options)
             throws IOException {
         return open(address, context, true, options);
     }
 
     private static TcpListener open(
-            InetSocketAddress bindAddress, PlainDnsListener.ListenerContext context, boolean isTlsListener, ListenerOptions options)
+            InetSocketAddress bindAddress,
+            PlainDnsListener.ListenerContext context,
+            boolean isTlsListener,
+            ListenerOptions options)
             throws IOException {
         ServerSocketChannel server = ServerSocketChannel.open();
         try {
@@ -160,16 +164,20 @@ final class TcpListener implements DnsListener {
                 return;
             }
             client.setOption(StandardSocketOptions.TCP_NODELAY, true);
-            TcpConnection.serve(client, openStream(client, loop, currentOptions), currentOptions, shared, loop);
+            TcpConnection.serve(
+                    client, openStream(client, loop, currentOptions), currentOptions, shared, loop);
         } catch (IOException e) {
             log.debug("event=dns.tcp.closed detail={}", e.toString());
         }
     }
 
-    private NonBlockingStream openStream(SocketChannel client, TcpEventLoop loop, ListenerOptions currentOptions) throws IOException {
+    private NonBlockingStream openStream(
+            SocketChannel client, TcpEventLoop loop, ListenerOptions currentOptions)
+            throws IOException {
         NonBlockingStream plaintext = new PlaintextStream(client);
         return isTlsListener && currentOptions.tls().isPresent()
-                ? new TlsStream(plaintext, currentOptions.tls().get().newEngine(), loop.buffers().tls)
+                ? new TlsStream(
+                        plaintext, currentOptions.tls().get().newEngine(), loop.buffers().tls)
                 : plaintext;
     }
 }

@@ -1,8 +1,8 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.WouldBlockSignal;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.QueryDecoder;
@@ -22,9 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The dispatcher for the queries of one {@link TcpConnection}. Answers on the event loop, and moves queries that may block to virtual threads.
- * 
- * <p>Confined to the event loop. The virtual threads never touch the connection or the loop's buffers; they submit their responses to the loop.
+ * The dispatcher for the queries of one {@link TcpConnection}. Answers on the event loop, and moves
+ * queries that may block to virtual threads.
+ *
+ * <p>Confined to the event loop. The virtual threads never touch the connection or the loop's
+ * buffers; they submit their responses to the loop.
  */
 final class TcpQueryDispatcher {
     private static final Logger log = LoggerFactory.getLogger(TcpQueryDispatcher.class);
@@ -37,9 +39,7 @@ final class TcpQueryDispatcher {
     private final TcpEventLoop loop;
     private final TcpEventLoop.ScratchBuffers buffers;
 
-    /**
- * The number of queries that are running on virtual threads.
- */
+    /** The number of queries that are running on virtual threads. */
     private int inFlight;
 
     TcpQueryDispatcher(
@@ -63,10 +63,12 @@ final class TcpQueryDispatcher {
     }
 
     /**
- * Answers the query in the loop's query buffer, either into its output buffer or asynchronously.
- * @param receivedNanos the {@link System#nanoTime} at which the query arrived
- * @return false if the message is not a query
- */
+     * Answers the query in the loop's query buffer, either into its output buffer or
+     * asynchronously.
+     *
+     * @param receivedNanos the {@link System#nanoTime} at which the query arrived
+     * @return false if the message is not a query
+     */
     boolean answer(int length, long receivedNanos) {
         QueryDecoder.Result decoded = QueryDecoder.decode(buffers.query, length);
         Optional<QueryResponder.RoutedQuery> maybeRouted =
@@ -82,16 +84,17 @@ final class TcpQueryDispatcher {
             return true;
         }
         try {
-            putFramed(buffers.output, buffers.encoder, reply(routed, length, receivedNanos, buffers.encoder));
+            putFramed(
+                    buffers.output,
+                    buffers.encoder,
+                    reply(routed, length, receivedNanos, buffers.encoder));
         } catch (WouldBlockSignal e) {
             answerAsync(routed, length, receivedNanos);
         }
         return true;
     }
 
-    /**
- * Adds a server cookie, which the client can use in later UDP queries.
- */
+    /** Adds a server cookie, which the client can use in later UDP queries. */
     private QueryResponder.RoutedQuery withCookie(QueryResponder.RoutedQuery routed) {
         Optional<UdpGuard> guard = shared.context().guard();
         return guard.isEmpty()
@@ -99,9 +102,7 @@ final class TcpQueryDispatcher {
                 : routed.withVerdict(guard.get().checkTcp(routed.query(), client.getAddress()));
     }
 
-    /**
- * Adds the idle timeout if the query has the edns-tcp-keepalive option (RFC 7828).
- */
+    /** Adds the idle timeout if the query has the edns-tcp-keepalive option (RFC 7828). */
     private QueryResponder.RoutedQuery withKeepalive(QueryResponder.RoutedQuery routed) {
         Optional<Query.Edns> edns = routed.query().edns();
         if (edns.isEmpty() || edns.get().option(EdnsOption.TCP_KEEPALIVE).isEmpty()) {
@@ -111,7 +112,10 @@ final class TcpQueryDispatcher {
     }
 
     private int reply(
-            QueryResponder.RoutedQuery routed, int length, long receivedNanos, ReplyEncoder encoder) {
+            QueryResponder.RoutedQuery routed,
+            int length,
+            long receivedNanos,
+            ReplyEncoder encoder) {
         return shared.responder().answer(routed, length, receivedNanos, DnsTransport.TCP, encoder);
     }
 
@@ -127,7 +131,11 @@ final class TcpQueryDispatcher {
             putFramed(
                     buffers.output,
                     buffers.encoder,
-                    reply(routed.refused(QueryResponder.OVERLOADED), length, receivedNanos, buffers.encoder));
+                    reply(
+                            routed.refused(QueryResponder.OVERLOADED),
+                            length,
+                            receivedNanos,
+                            buffers.encoder));
             return;
         }
         inFlight++;
@@ -168,28 +176,34 @@ final class TcpQueryDispatcher {
     }
 
     /** Borrows the encoder only after the wait, since each one holds 64 KiB. */
-    private ByteBuffer serveBlocking(QueryResponder.RoutedQuery routed, int length, long receivedNanos) {
+    private ByteBuffer serveBlocking(
+            QueryResponder.RoutedQuery routed, int length, long receivedNanos) {
         Reply reply = shared.responder().serve(routed);
         ReplyEncoder encoder = shared.encoders().acquire();
         try {
             return frame(
                     encoder,
                     shared.responder()
-                            .encode(routed, reply, length, receivedNanos, DnsTransport.TCP, encoder));
+                            .encode(
+                                    routed,
+                                    reply,
+                                    length,
+                                    receivedNanos,
+                                    DnsTransport.TCP,
+                                    encoder));
         } finally {
             shared.encoders().release(encoder);
         }
     }
 
     private static ByteBuffer frame(ReplyEncoder encoder, int length) {
-        ByteBuffer message = ByteBuffer.allocate(length == 0 ? 0 : TcpConnection.LENGTH_PREFIX_BYTES + length);
+        ByteBuffer message =
+                ByteBuffer.allocate(length == 0 ? 0 : TcpConnection.LENGTH_PREFIX_BYTES + length);
         putFramed(message, encoder, length);
         return message.flip();
     }
 
-    /**
- * Submits a message to the event loop and blocks until it is flushed.
- */
+    /** Submits a message to the event loop and blocks until it is flushed. */
     private void sendAndWait(ByteBuffer message) throws IOException {
         CompletableFuture<Boolean> flushed = new CompletableFuture<>();
         loop.execute(() -> connection.send(message, flushed));
@@ -200,7 +214,8 @@ final class TcpQueryDispatcher {
                 throw new IOException("the connection is closed");
             }
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the client did not read the response within " + options.writeTimeout(), e);
+            throw new IOException(
+                    "the client did not read the response within " + options.writeTimeout(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

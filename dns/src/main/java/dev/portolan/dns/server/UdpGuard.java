@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The protection against spoofed UDP queries: DNS cookies and response rate limiting, as configured by {@link UdpSettings}. Thread-safe.
+ * The protection against spoofed UDP queries: DNS cookies and response rate limiting, as configured
+ * by {@link UdpSettings}. Thread-safe.
  */
 final class UdpGuard {
     private static final Verdict PASS = new Verdict(Optional.empty(), Optional.empty());
@@ -36,16 +37,16 @@ final class UdpGuard {
     private final Counter truncated;
 
     private UdpGuard(
-            Optional<ServerCookies> cookies, Optional<ResponseRateLimiter> rateLimiter, MeterRegistry registry) {
+            Optional<ServerCookies> cookies,
+            Optional<ResponseRateLimiter> rateLimiter,
+            MeterRegistry registry) {
         this.cookies = cookies;
         this.rateLimiter = rateLimiter;
         this.dropped = counter(registry, "dropped");
         this.truncated = counter(registry, "truncated");
     }
 
-    /**
- * Returns a guard, or empty if both cookies and rate limiting are off.
- */
+    /** Returns a guard, or empty if both cookies and rate limiting are off. */
     static Optional<UdpGuard> of(UdpSettings settings, PluginServices services) {
         if (!settings.cookies() && settings.repliesPerSecond() == 0) {
             return Optional.empty();
@@ -70,16 +71,18 @@ final class UdpGuard {
     }
 
     /**
- * The result of checking a query.
- * @param rejection the reply that replaces the answer; empty if the query is allowed
- * @param cookie the cookie to add to the reply
- */
+     * The result of checking a query.
+     *
+     * @param rejection the reply that replaces the answer; empty if the query is allowed
+     * @param cookie the cookie to add to the reply
+     */
     record Verdict(Optional<Reply> rejection, Optional<EdnsOption> cookie) {}
 
     /**
- * Checks a UDP query. A valid cookie exempts it from the rate limit.
- * @param receivedNanos the {@link System#nanoTime} at which the query arrived
- */
+     * Checks a UDP query. A valid cookie exempts it from the rate limit.
+     *
+     * @param receivedNanos the {@link System#nanoTime} at which the query arrived
+     */
     Verdict checkUdp(Query query, InetAddress client, long receivedNanos) {
         Optional<EdnsOption> queryCookie = cookie(query);
         if (queryCookie.isEmpty()) {
@@ -92,14 +95,18 @@ final class UdpGuard {
         if (validity == ServerCookies.Validity.MALFORMED) {
             return MALFORMED;
         }
-        Optional<EdnsOption> responseCookie = Optional.of(cookies.get().issue(queryCookie.get(), address));
-        boolean isAllowed = validity == ServerCookies.Validity.VALID || tryAcquire(client, receivedNanos);
-        return new Verdict(isAllowed ? Optional.empty() : Optional.of(rateLimitedReply()), responseCookie);
+        Optional<EdnsOption> responseCookie =
+                Optional.of(cookies.get().issue(queryCookie.get(), address));
+        boolean isAllowed =
+                validity == ServerCookies.Validity.VALID || tryAcquire(client, receivedNanos);
+        return new Verdict(
+                isAllowed ? Optional.empty() : Optional.of(rateLimitedReply()), responseCookie);
     }
 
     /**
- * Checks a TCP query, and issues a cookie if the query has one (RFC 7873 §5.2). No rate limit applies, because TCP verifies the source address.
- */
+     * Checks a TCP query, and issues a cookie if the query has one (RFC 7873 §5.2). No rate limit
+     * applies, because TCP verifies the source address.
+     */
     Verdict checkTcp(Query query, InetAddress client) {
         Optional<EdnsOption> queryCookie = cookie(query);
         if (queryCookie.isEmpty()) {
@@ -109,7 +116,8 @@ final class UdpGuard {
         return cookies.get().check(queryCookie.get(), address) == ServerCookies.Validity.MALFORMED
                 ? MALFORMED
                 : new Verdict(
-                        Optional.empty(), Optional.of(cookies.get().issue(queryCookie.get(), address)));
+                        Optional.empty(),
+                        Optional.of(cookies.get().issue(queryCookie.get(), address)));
     }
 
     private Optional<EdnsOption> cookie(Query query) {
@@ -118,9 +126,7 @@ final class UdpGuard {
                 : query.edns().get().option(EdnsOption.COOKIE);
     }
 
-    /**
- * Returns true, and counts the response, if the client's network is within the rate limit.
- */
+    /** Returns true, and counts the response, if the client's network is within the rate limit. */
     boolean tryAcquire(InetAddress client, long receivedNanos) {
         return rateLimiter.isEmpty() || rateLimiter.get().tryAcquire(client, receivedNanos);
     }
@@ -142,7 +148,9 @@ final class UdpGuard {
 
     private static Counter counter(MeterRegistry registry, String action) {
         return Counter.builder("portolan_dns_udp_limited")
-                .description("Number of rate-limited UDP queries, by whether the response was truncated or dropped.")
+                .description(
+                        "Number of rate-limited UDP queries, by whether the response was truncated"
+                                + " or dropped.")
                 .tag("reply", action)
                 .register(registry);
     }

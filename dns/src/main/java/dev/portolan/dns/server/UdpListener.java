@@ -1,7 +1,7 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.socket.UdpSocket;
 import dev.portolan.dns.wire.QueryDecoder;
 import dev.portolan.dns.wire.Reply;
@@ -19,7 +19,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A listener on one UDP socket. A platform thread reads batches and answers the non-blocking queries. Queries that may block run on virtual threads; beyond {@link #MAX_WAITING} they are dropped, as if the socket buffer were full.
+ * A listener on one UDP socket. A platform thread reads batches and answers the non-blocking
+ * queries. Queries that may block run on virtual threads; beyond {@link #MAX_WAITING} they are
+ * dropped, as if the socket buffer were full.
  */
 final class UdpListener implements AutoCloseable {
     static final int MAX_WAITING = 4096;
@@ -35,9 +37,7 @@ final class UdpListener implements AutoCloseable {
     private final EncoderPool encoders;
     private final Optional<UdpGuard> guard;
 
-    /**
- * The current batch. Confined to the listener thread.
- */
+    /** The current batch. Confined to the listener thread. */
     private final byte[][] packets = new byte[UdpSocket.BATCH_SIZE][UdpSocket.MAX_PACKET_BYTES];
 
     private final int[] lengths = new int[UdpSocket.BATCH_SIZE];
@@ -55,9 +55,11 @@ final class UdpListener implements AutoCloseable {
     }
 
     /**
- * Binds a socket with SO_REUSEPORT. The TCP socket on the same port keeps a second server from starting there.
- * @throws IOException if the address cannot be bound
- */
+     * Binds a socket with SO_REUSEPORT. The TCP socket on the same port keeps a second server from
+     * starting there.
+     *
+     * @throws IOException if the address cannot be bound
+     */
     static UdpListener open(InetSocketAddress address, PlainDnsListener.ListenerContext context)
             throws IOException {
         return new UdpListener(UdpSocket.open(address), context);
@@ -72,8 +74,9 @@ final class UdpListener implements AutoCloseable {
     }
 
     /**
- * Answers the queued packets, waits a bounded time for queries in flight, and closes the socket.
- */
+     * Answers the queued packets, waits a bounded time for queries in flight, and closes the
+     * socket.
+     */
     @Override
     public void close() {
         closed = true;
@@ -94,8 +97,9 @@ final class UdpListener implements AutoCloseable {
     }
 
     /**
- * Sends an empty packet to wake the listener thread. If several sockets share the port, another may receive and ignore it, so each attempt uses a new source port.
- */
+     * Sends an empty packet to wake the listener thread. If several sockets share the port, another
+     * may receive and ignore it, so each attempt uses a new source port.
+     */
     private void wake() throws IOException {
         InetAddress local = address().getAddress();
         InetAddress target = local.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : local;
@@ -114,9 +118,7 @@ final class UdpListener implements AutoCloseable {
         }
     }
 
-    /**
- * Receives and answers one batch. Returns false if there were no packets.
- */
+    /** Receives and answers one batch. Returns false if there were no packets. */
     private boolean serve(boolean wait, ReplyEncoder encoder) {
         try {
             int count = socket.receive(wait);
@@ -171,8 +173,9 @@ final class UdpListener implements AutoCloseable {
     }
 
     /**
- * Answers a cache miss. Returns the length of the response in the encoder, or 0 if there is none or it is sent asynchronously.
- */
+     * Answers a cache miss. Returns the length of the response in the encoder, or 0 if there is
+     * none or it is sent asynchronously.
+     */
     private int answerUncached(
             int index, long receivedNanos, InetSocketAddress client, ReplyEncoder encoder) {
         byte[] packet = packets[index];
@@ -186,7 +189,8 @@ final class UdpListener implements AutoCloseable {
         QueryResponder.RoutedQuery routed =
                 guard.isEmpty()
                         ? maybeRouted.get()
-                        : maybeRouted.get()
+                        : maybeRouted
+                                .get()
                                 .withVerdict(
                                         guard.get()
                                                 .checkUdp(
@@ -203,7 +207,9 @@ final class UdpListener implements AutoCloseable {
                             .map(route -> ResponseCache.Versions.of(route.chain()))
                             .orElse(ResponseCache.Versions.NONE);
             Reply reply = responder.serve(routed);
-            int bytes = responder.encode(routed, reply, length, receivedNanos, DnsTransport.UDP, encoder);
+            int bytes =
+                    responder.encode(
+                            routed, reply, length, receivedNanos, DnsTransport.UDP, encoder);
             cache.put(routed, before, reply, packet, length, encoder.buffer(), bytes);
             return bytes;
         } catch (WouldBlockSignal e) {
@@ -213,7 +219,10 @@ final class UdpListener implements AutoCloseable {
     }
 
     private void answerAsync(
-            QueryResponder.RoutedQuery routed, int index, long receivedNanos, InetSocketAddress client) {
+            QueryResponder.RoutedQuery routed,
+            int index,
+            long receivedNanos,
+            InetSocketAddress client) {
         if (!waiting.tryAcquire(client.getAddress())) {
             return;
         }
@@ -227,7 +236,12 @@ final class UdpListener implements AutoCloseable {
                 try {
                     int size =
                             responder.encode(
-                                    routed, reply, length, receivedNanos, DnsTransport.UDP, encoder);
+                                    routed,
+                                    reply,
+                                    length,
+                                    receivedNanos,
+                                    DnsTransport.UDP,
+                                    encoder);
                     if (size > 0) {
                         socket.send(encoder.buffer(), size, localAddress, client);
                     }

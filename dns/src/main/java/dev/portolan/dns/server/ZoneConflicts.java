@@ -9,28 +9,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A detector for zones that a Corefile serves twice: on the same address, or on both the wildcard address and a specific one. Not thread-safe.
+ * A detector for zones that a Corefile serves twice: on the same address, or on both the wildcard
+ * address and a specific one. Not thread-safe.
  */
 final class ZoneConflicts {
     private final Set<ZoneBinding> bindings = new HashSet<>();
 
-    /**
- * The first binding of each zone, scheme and port, keyed by its wildcard form.
- */
+    /** The first binding of each zone, scheme and port, keyed by its wildcard form. */
     private final Map<ZoneBinding, ZoneBinding> firstByPort = new HashMap<>();
 
     /**
- * A zone on a listen address.
- * @param address the address; an empty host is the wildcard
- */
+     * A zone on a listen address.
+     *
+     * @param address the address; an empty host is the wildcard
+     */
     record ZoneBinding(DomainName zone, ListenAddress address) {
         private ZoneBinding withWildcardHost() {
             return new ZoneBinding(zone, new ListenAddress(address.scheme(), "", address.port()));
         }
 
-        /**
- * Formats the binding like CoreDNS: {@code dns://example.org.:53 on 127.0.0.1}.
- */
+        /** Formats the binding like CoreDNS: {@code dns://example.org.:53 on 127.0.0.1}. */
         @Override
         public String toString() {
             return address.scheme().prefix()
@@ -42,8 +40,9 @@ final class ZoneConflicts {
     }
 
     /**
- * Adds a binding and returns empty, or returns CoreDNS's error message if it conflicts with an earlier one.
- */
+     * Adds a binding and returns empty, or returns CoreDNS's error message if it conflicts with an
+     * earlier one.
+     */
     Optional<String> register(ZoneBinding binding) {
         Optional<String> conflict = findConflict(binding);
         if (conflict.isEmpty()) {

@@ -1,8 +1,8 @@
 package dev.portolan.dns.server;
 
 import dev.portolan.dns.plugin.DnsExchange;
-import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The router that selects a query's server block by the longest matching zone. A DS query for a zone apex goes to the parent zone, if it is served (RFC 4035 §3.1.4.1). Among blocks for the same zone, the first with a matching view wins. Immutable.
+ * The router that selects a query's server block by the longest matching zone. A DS query for a
+ * zone apex goes to the parent zone, if it is served (RFC 4035 §3.1.4.1). Among blocks for the same
+ * zone, the first with a matching view wins. Immutable.
  */
 final class ZoneRouter {
     private static final int OPCODE_QUERY = 0;
@@ -32,15 +34,17 @@ final class ZoneRouter {
     private final List<Plugin> dropObservers;
 
     /**
- * A server block for a zone.
- * @param view the request filter; empty to accept all requests
- */
+     * A server block for a zone.
+     *
+     * @param view the request filter; empty to accept all requests
+     */
     record Candidate(PluginChain chain, Optional<Predicate<Request>> view) {}
 
     /**
- * Creates a router.
- * @param server the listener label
- */
+     * Creates a router.
+     *
+     * @param server the listener label
+     */
     ZoneRouter(String server, Map<DomainName, List<Candidate>> blocks) {
         this.server = server;
         this.blocks =
@@ -69,9 +73,7 @@ final class ZoneRouter {
         return List.copyOf(byName.values());
     }
 
-    /**
- * Reports a query without a route to the observing plugins.
- */
+    /** Reports a query without a route to the observing plugins. */
     void observeDropped(
             Query query,
             Request.ConnectionInfo connectionInfo,
@@ -81,34 +83,35 @@ final class ZoneRouter {
             long durationNanos) {
         if (!dropObservers.isEmpty()) {
             var request =
-                    new Request(query, connectionInfo, DomainName.ROOT, new QueryMetadata(), 0, this::resolveInternally);
+                    new Request(
+                            query,
+                            connectionInfo,
+                            DomainName.ROOT,
+                            new QueryMetadata(),
+                            0,
+                            this::resolveInternally);
             var exchange = new DnsExchange(request, reply, requestBytes, replyBytes, durationNanos);
             dropObservers.forEach(observer -> observer.observeDropped(exchange));
         }
     }
 
-    /**
- * Returns the listener label, such as {@code dns://:53}.
- */
+    /** Returns the listener label, such as {@code dns://:53}. */
     String server() {
         return server;
     }
 
-    /**
- * Returns true if any block has a view, so that routing can depend on more than the query.
- */
+    /** Returns true if any block has a view, so that routing can depend on more than the query. */
     boolean hasViews() {
         return hasViews;
     }
 
-    /**
- * The selected plugin chain and the request to pass to it.
- */
+    /** The selected plugin chain and the request to pass to it. */
     record Route(PluginChain chain, Request request) {}
 
     /**
- * Returns an error reply if the EDNS version, class or opcode is unsupported, and otherwise empty.
- */
+     * Returns an error reply if the EDNS version, class or opcode is unsupported, and otherwise
+     * empty.
+     */
     Optional<Reply> refusal(Query query) {
         if (query.edns().isPresent() && query.edns().get().version() != 0) {
             return Optional.of(Reply.failure(ResponseCode.BADVERS, "", ""));
@@ -153,23 +156,33 @@ final class ZoneRouter {
     }
 
     /**
- * Returns a route to the first block whose view matches. Each block starts with fresh metadata.
- */
+     * Returns a route to the first block whose view matches. Each block starts with fresh metadata.
+     */
     private Optional<Route> firstMatch(
-            List<Candidate> candidates, Query query, Request.ConnectionInfo connectionInfo, DomainName zone, int depth) {
+            List<Candidate> candidates,
+            Query query,
+            Request.ConnectionInfo connectionInfo,
+            DomainName zone,
+            int depth) {
         for (Candidate candidate : candidates) {
-            var request = new Request(query, connectionInfo, zone, new QueryMetadata(), depth, this::resolveInternally);
+            var request =
+                    new Request(
+                            query,
+                            connectionInfo,
+                            zone,
+                            new QueryMetadata(),
+                            depth,
+                            this::resolveInternally);
             candidate.chain().addMetadata(request);
             if (candidate.view().isEmpty() || candidate.view().get().test(request)) {
-                return Optional.of(new Route(candidate.chain(), candidate.chain().capUdpPayload(request)));
+                return Optional.of(
+                        new Route(candidate.chain(), candidate.chain().capUdpPayload(request)));
             }
         }
         return Optional.empty();
     }
 
-    /**
- * Answers a plugin's internal lookup, such as for a CNAME target.
- */
+    /** Answers a plugin's internal lookup, such as for a CNAME target. */
     private Reply resolveInternally(Query query, Request.ConnectionInfo connectionInfo, int depth) {
         return route(query, connectionInfo, depth)
                 .map(route -> route.chain().serve(route.request()))

@@ -1,5 +1,6 @@
 /**
- * The network layer of the DNS server: listeners, routing of queries to server blocks, the response cache and Corefile reloads.
+ * The network layer of the DNS server: listeners, routing of queries to server blocks, the response
+ * cache and Corefile reloads.
  */
 @NullMarked
 package dev.portolan.dns.server;

@@ -15,14 +15,13 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A Linux UDP socket that transfers up to {@link #BATCH} packets per {@code recvmmsg} or {@code sendmmsg} call. Each response overwrites the buffer of its query.
+ * A Linux UDP socket that transfers up to {@link #BATCH} packets per {@code recvmmsg} or {@code
+ * sendmmsg} call. Each response overwrites the buffer of its query.
  */
 final class BatchUdpSocket implements UdpSocket {
     private static final Logger log = LoggerFactory.getLogger(BatchUdpSocket.class);
 
-    /**
- * The field offsets in {@code struct mmsghdr}.
- */
+    /** The field offsets in {@code struct mmsghdr}. */
     private static final int MSG_NAME = 0;
 
     private static final int MSG_NAMELEN = 8;
@@ -33,28 +32,26 @@ final class BatchUdpSocket implements UdpSocket {
     private static final int MSG_LEN = 56;
     private static final int MMSGHDR_BYTES = 64;
 
-    /**
- * The size of {@code struct iovec}: a pointer and a length.
- */
+    /** The size of {@code struct iovec}: a pointer and a length. */
     private static final int IOVEC_BYTES = 16;
 
     /**
- * The distance between packet buffers. With a power of two, the starts of all packets would compete for the same CPU cache sets.
- */
+     * The distance between packet buffers. With a power of two, the starts of all packets would
+     * compete for the same CPU cache sets.
+     */
     private static final int PACKET_STRIDE = MAX_PACKET_BYTES + 192;
 
     private final LinuxUdpDescriptor socket;
 
     /**
- * Read-locked during system calls, so that the descriptor cannot be closed and reused for another file meanwhile.
- */
+     * Read-locked during system calls, so that the descriptor cannot be closed and reused for
+     * another file meanwhile.
+     */
     private final ReadWriteLock descriptorLock = new ReentrantReadWriteLock();
 
     private volatile boolean isClosed;
 
-    /**
- * This field and the following ones are confined to the receiving thread.
- */
+    /** This field and the following ones are confined to the receiving thread. */
     private final MemorySegment callState;
 
     private final MemorySegment peerAddresses;
@@ -66,9 +63,7 @@ final class BatchUdpSocket implements UdpSocket {
     private int received;
     private int queued;
 
-    /**
- * Takes ownership of the socket.
- */
+    /** Takes ownership of the socket. */
     BatchUdpSocket(LinuxUdpDescriptor socket) {
         this.socket = socket;
         Arena arena = Arena.ofAuto();
@@ -81,10 +76,23 @@ final class BatchUdpSocket implements UdpSocket {
         outgoingVectors = arena.allocate((long) BATCH_SIZE * IOVEC_BYTES, Long.BYTES);
         MemorySegment vectors = arena.allocate((long) BATCH_SIZE * IOVEC_BYTES, Long.BYTES);
         for (int i = 0; i < BATCH_SIZE; i++) {
-            setName(incoming, i, peerAddresses.address() + (long) i * SockaddrCodec.SIZE, SockaddrCodec.SIZE);
-            setPacket(incoming, i, vectors, packets.address() + (long) i * PACKET_STRIDE, MAX_PACKET_BYTES);
+            setName(
+                    incoming,
+                    i,
+                    peerAddresses.address() + (long) i * SockaddrCodec.SIZE,
+                    SockaddrCodec.SIZE);
+            setPacket(
+                    incoming,
+                    i,
+                    vectors,
+                    packets.address() + (long) i * PACKET_STRIDE,
+                    MAX_PACKET_BYTES);
             if (socket.tellsReceivers()) {
-                setControl(incoming, i, packetInfos.address() + (long) i * PacketInfo.SIZE, PacketInfo.SIZE);
+                setControl(
+                        incoming,
+                        i,
+                        packetInfos.address() + (long) i * PacketInfo.SIZE,
+                        PacketInfo.SIZE);
             }
         }
     }
@@ -97,10 +105,15 @@ final class BatchUdpSocket implements UdpSocket {
     @Override
     public int receive(boolean wait) throws IOException {
         for (int i = 0; i < received; i++) {
-            incoming.set(ValueLayout.JAVA_INT, (long) i * MMSGHDR_BYTES + MSG_NAMELEN, SockaddrCodec.SIZE);
+            incoming.set(
+                    ValueLayout.JAVA_INT,
+                    (long) i * MMSGHDR_BYTES + MSG_NAMELEN,
+                    SockaddrCodec.SIZE);
             if (socket.tellsReceivers()) {
                 incoming.set(
-                        ValueLayout.JAVA_LONG, (long) i * MMSGHDR_BYTES + MSG_CONTROLLEN, PacketInfo.SIZE);
+                        ValueLayout.JAVA_LONG,
+                        (long) i * MMSGHDR_BYTES + MSG_CONTROLLEN,
+                        PacketInfo.SIZE);
             }
         }
         received = 0;
@@ -138,7 +151,13 @@ final class BatchUdpSocket implements UdpSocket {
     @Override
     public int read(int index, byte[] destination) {
         int length = incoming.get(ValueLayout.JAVA_INT, (long) index * MMSGHDR_BYTES + MSG_LEN);
-        MemorySegment.copy(packets, ValueLayout.JAVA_BYTE, (long) index * PACKET_STRIDE, destination, 0, length);
+        MemorySegment.copy(
+                packets,
+                ValueLayout.JAVA_BYTE,
+                (long) index * PACKET_STRIDE,
+                destination,
+                0,
+                length);
         return length;
     }
 
@@ -156,7 +175,10 @@ final class BatchUdpSocket implements UdpSocket {
 
     private boolean hasPacketInfo(int index) {
         return socket.tellsReceivers()
-                && incoming.get(ValueLayout.JAVA_LONG, (long) index * MMSGHDR_BYTES + MSG_CONTROLLEN) > 0;
+                && incoming.get(
+                                ValueLayout.JAVA_LONG,
+                                (long) index * MMSGHDR_BYTES + MSG_CONTROLLEN)
+                        > 0;
     }
 
     @Override
@@ -179,7 +201,10 @@ final class BatchUdpSocket implements UdpSocket {
         setPacket(outgoing, queued, outgoingVectors, packets.address() + offset, length);
         if (socket.tellsReceivers()) {
             long info = (long) index * PacketInfo.SIZE;
-            int infoLength = hasPacketInfo(index) ? PacketInfo.prepareForReply(packetInfos, info, socket.family()) : 0;
+            int infoLength =
+                    hasPacketInfo(index)
+                            ? PacketInfo.prepareForReply(packetInfos, info, socket.family())
+                            : 0;
             setControl(outgoing, queued, packetInfos.address() + info, infoLength);
         }
         queued++;
@@ -216,7 +241,8 @@ final class BatchUdpSocket implements UdpSocket {
             setPacket(header, 0, vector, packet.address(), length);
             if (socket.tellsReceivers() && !from.isAnyLocalAddress()) {
                 MemorySegment info = arena.allocate(PacketInfo.SIZE, Long.BYTES);
-                setControl(header, 0, info.address(), PacketInfo.write(info, from, socket.family()));
+                setControl(
+                        header, 0, info.address(), PacketInfo.write(info, from, socket.family()));
             }
             MemorySegment localState = Libc.newCallState(arena);
             int result;
@@ -232,9 +258,7 @@ final class BatchUdpSocket implements UdpSocket {
         }
     }
 
-    /**
- * Sends the first message with IP fragmentation allowed, because it exceeds the MTU.
- */
+    /** Sends the first message with IP fragmentation allowed, because it exceeds the MTU. */
     private synchronized int sendFragmented(MemorySegment state, MemorySegment messages)
             throws IOException {
         requireOpen();

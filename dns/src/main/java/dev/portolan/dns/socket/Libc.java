@@ -15,7 +15,9 @@ import java.lang.ref.Reference;
 import java.util.Arrays;
 
 /**
- * Bindings for the libc socket functions on 64-bit Linux. Each call takes a segment from {@link #newCallState}, which threads must not use concurrently. A failed call returns -1 and stores {@code errno} in that segment.
+ * Bindings for the libc socket functions on 64-bit Linux. Each call takes a segment from {@link
+ * #newCallState}, which threads must not use concurrently. A failed call returns -1 and stores
+ * {@code errno} in that segment.
  */
 @SuppressWarnings("restricted") // The JVM is started with native access enabled.
 final class Libc {
@@ -45,8 +47,10 @@ final class Libc {
             CALL_STATE_LAYOUT.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
 
     /**
- * One signature for all functions: five register arguments, of which a function ignores those that it does not need. Linking it takes a tenth of the time that separate signatures would, which shortens startup.
- */
+     * One signature for all functions: five register arguments, of which a function ignores those
+     * that it does not need. Linking it takes a tenth of the time that separate signatures would,
+     * which shortens startup.
+     */
     private static final FunctionDescriptor SIGNATURE =
             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
@@ -59,9 +63,7 @@ final class Libc {
     private static final MethodHandle RECVMMSG = downcall("recvmmsg");
     private static final MethodHandle SENDMMSG = downcall("sendmmsg");
 
-    /**
- * A lazy holder, so that {@code strerror} is linked only after an error.
- */
+    /** A lazy holder, so that {@code strerror} is linked only after an error. */
     private static final class StrerrorHolder {
         private static final MethodHandle STRERROR =
                 LINKER.downcallHandle(
@@ -78,9 +80,7 @@ final class Libc {
                 Linker.Option.captureCallState("errno"));
     }
 
-    /**
- * Links the functions ahead of use, by calling them with an invalid descriptor.
- */
+    /** Links the functions ahead of use, by calling them with an invalid descriptor. */
     static void warmUp() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment callState = newCallState(arena);
@@ -90,9 +90,7 @@ final class Libc {
         }
     }
 
-    /**
- * Allocates a segment that captures {@code errno}.
- */
+    /** Allocates a segment that captures {@code errno}. */
     static MemorySegment newCallState(Arena arena) {
         return arena.allocate(CALL_STATE_LAYOUT);
     }
@@ -101,9 +99,7 @@ final class Libc {
         return callState.get(JAVA_INT, ERRNO_OFFSET);
     }
 
-    /**
- * Returns the text for an {@code errno}, such as {@code Address already in use}.
- */
+    /** Returns the text for an {@code errno}, such as {@code Address already in use}. */
     static String strerror(int error) {
         try {
             var text = (MemorySegment) StrerrorHolder.STRERROR.invokeExact(error);
@@ -114,13 +110,16 @@ final class Libc {
     }
 
     /**
- * Calls a function outside the hot path.
- * @param arguments integers, or addresses of memory that stays valid during the call
- */
+     * Calls a function outside the hot path.
+     *
+     * @param arguments integers, or addresses of memory that stays valid during the call
+     */
     static int call(MethodHandle function, MemorySegment callState, long... arguments) {
         long[] padded = Arrays.copyOf(arguments, SIGNATURE.argumentLayouts().size());
         try {
-            return (int) function.invokeExact(callState, padded[0], padded[1], padded[2], padded[3], padded[4]);
+            return (int)
+                    function.invokeExact(
+                            callState, padded[0], padded[1], padded[2], padded[3], padded[4]);
         } catch (Throwable e) {
             throw unchecked(e);
         }
@@ -156,9 +155,7 @@ final class Libc {
         }
     }
 
-    /**
- * Converts a failure of a downcall, which can only be a programming error.
- */
+    /** Converts a failure of a downcall, which can only be a programming error. */
     private static RuntimeException unchecked(Throwable e) {
         if (e instanceof Error error) {
             throw error;

@@ -15,12 +15,16 @@ import java.net.SocketException;
 
 /**
  * The file descriptor and configuration of a bound Linux UDP socket.
+ *
  * @param descriptor the file descriptor, which the owner of this record must close
- * @param family {@link SockaddrCodec#AF_INET}, or {@link SockaddrCodec#AF_INET6} for a dual-stack socket
+ * @param family {@link SockaddrCodec#AF_INET}, or {@link SockaddrCodec#AF_INET6} for a dual-stack
+ *     socket
  * @param address the bound address, with port 0 resolved
- * @param tellsReceivers true if the kernel reports each packet's destination address; needed only on a wildcard address
+ * @param tellsReceivers true if the kernel reports each packet's destination address; needed only
+ *     on a wildcard address
  */
-record LinuxUdpDescriptor(int descriptor, int family, InetSocketAddress address, boolean tellsReceivers) {
+record LinuxUdpDescriptor(
+        int descriptor, int family, InetSocketAddress address, boolean tellsReceivers) {
     private static final Logger log = LoggerFactory.getLogger(LinuxUdpDescriptor.class);
 
     static LinuxUdpDescriptor open(InetSocketAddress address) throws IOException {
@@ -68,9 +72,7 @@ record LinuxUdpDescriptor(int descriptor, int family, InetSocketAddress address,
         return Libc.call(Libc.SOCKET, callState, family, Libc.SOCK_DGRAM_CLOEXEC, 0);
     }
 
-    /**
- * Sets the socket options, binds, and returns the bound port.
- */
+    /** Sets the socket options, binds, and returns the bound port. */
     private static int bind(
             SegmentAllocator allocator,
             MemorySegment callState,
@@ -78,7 +80,13 @@ record LinuxUdpDescriptor(int descriptor, int family, InetSocketAddress address,
             int family,
             InetSocketAddress address)
             throws IOException {
-        setOption(allocator, callState, descriptor, Libc.SOL_SOCKET, Libc.SO_RCVBUF, UdpSocket.RECEIVE_BUFFER_BYTES);
+        setOption(
+                allocator,
+                callState,
+                descriptor,
+                Libc.SOL_SOCKET,
+                Libc.SO_RCVBUF,
+                UdpSocket.RECEIVE_BUFFER_BYTES);
         setOption(allocator, callState, descriptor, Libc.SOL_SOCKET, Libc.SO_REUSEPORT, 1);
         if (family == SockaddrCodec.AF_INET6) {
             setOption(allocator, callState, descriptor, Libc.IPPROTO_IPV6, Libc.IPV6_V6ONLY, 0);
@@ -90,15 +98,17 @@ record LinuxUdpDescriptor(int descriptor, int family, InetSocketAddress address,
         }
         MemorySegment size = allocator.allocate(ValueLayout.JAVA_INT);
         size.set(ValueLayout.JAVA_INT, 0, SockaddrCodec.SIZE);
-        if (Libc.call(Libc.GETSOCKNAME, callState, descriptor, sockaddr.address(), size.address()) < 0) {
+        if (Libc.call(Libc.GETSOCKNAME, callState, descriptor, sockaddr.address(), size.address())
+                < 0) {
             throw new SocketException(Libc.strerror(Libc.errno(callState)));
         }
         return SockaddrCodec.port(sockaddr, 0);
     }
 
     /**
- * Requests the destination address of each packet. Returns false if this is unsupported; the kernel then chooses the source address of responses.
- */
+     * Requests the destination address of each packet. Returns false if this is unsupported; the
+     * kernel then chooses the source address of responses.
+     */
     private static boolean enablePacketInfo(
             SegmentAllocator allocator, MemorySegment callState, int descriptor, int family) {
         boolean isIpv4 = family == SockaddrCodec.AF_INET;
@@ -113,9 +123,7 @@ record LinuxUdpDescriptor(int descriptor, int family, InetSocketAddress address,
         }
     }
 
-    /**
- * Disables fragmentation, and tolerates kernels that lack the option, such as in a sandbox.
- */
+    /** Disables fragmentation, and tolerates kernels that lack the option, such as in a sandbox. */
     void tryDisableFragmentation() {
         try {
             allowFragmentation(false);
@@ -125,8 +133,9 @@ record LinuxUdpDescriptor(int descriptor, int family, InetSocketAddress address,
     }
 
     /**
- * Sets whether IPv4 packets may be fragmented. Unfragmented packets cannot be mixed with forged fragments (RFC 9715 §3.1), and save the kernel from generating an IP ID.
- */
+     * Sets whether IPv4 packets may be fragmented. Unfragmented packets cannot be mixed with forged
+     * fragments (RFC 9715 §3.1), and save the kernel from generating an IP ID.
+     */
     void allowFragmentation(boolean allowed) throws SocketException {
         try (Arena arena = Arena.ofConfined()) {
             setOption(

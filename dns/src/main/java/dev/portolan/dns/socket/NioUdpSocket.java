@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 
 /**
- * The portable {@link UdpSocket}, which uses a JDK channel and handles one packet at a time. On a wildcard address, the kernel chooses the source address of a response, which may differ from the queried address.
+ * The portable {@link UdpSocket}, which uses a JDK channel and handles one packet at a time. On a
+ * wildcard address, the kernel chooses the source address of a response, which may differ from the
+ * queried address.
  */
 final class NioUdpSocket implements UdpSocket {
     private static final Logger log = LoggerFactory.getLogger(NioUdpSocket.class);

@@ -7,7 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * An unencrypted {@link NonBlockingStream} on a non-blocking channel. Queues the bytes that the socket does not accept.
+ * An unencrypted {@link NonBlockingStream} on a non-blocking channel. Queues the bytes that the
+ * socket does not accept.
  */
 public final class PlaintextStream implements NonBlockingStream {
     private final SocketChannel channel;

@@ -10,12 +10,11 @@ import java.net.UnknownHostException;
 import java.nio.ByteOrder;
 
 /**
- * A codec for Linux's {@code sockaddr_in} and {@code sockaddr_in6}. An IPv6 socket represents IPv4 peers as IPv4-mapped addresses (RFC 4291 §2.5.5.2).
+ * A codec for Linux's {@code sockaddr_in} and {@code sockaddr_in6}. An IPv6 socket represents IPv4
+ * peers as IPv4-mapped addresses (RFC 4291 §2.5.5.2).
  */
 final class SockaddrCodec {
-    /**
- * The buffer size for either structure, in bytes; a multiple of 8.
- */
+    /** The buffer size for either structure, in bytes; a multiple of 8. */
     static final int SIZE = 32;
 
     static final int AF_INET = 2;
@@ -36,10 +35,11 @@ final class SockaddrCodec {
     private SockaddrCodec() {}
 
     /**
- * Writes a socket address.
- * @param family the socket's address family
- * @return the length in bytes
- */
+     * Writes a socket address.
+     *
+     * @param family the socket's address family
+     * @return the length in bytes
+     */
     static int write(MemorySegment segment, InetSocketAddress socketAddress, int family) {
         segment.asSlice(0, SIZE).fill((byte) 0);
         segment.set(ValueLayout.JAVA_SHORT, 0, (short) family);
@@ -48,7 +48,8 @@ final class SockaddrCodec {
         if (address.isAnyLocalAddress()) {
             return family == AF_INET ? LENGTH_4 : LENGTH_6;
         }
-        writeAddress(segment, family == AF_INET ? ADDRESS_OFFSET_4 : ADDRESS_OFFSET_6, address, family);
+        writeAddress(
+                segment, family == AF_INET ? ADDRESS_OFFSET_4 : ADDRESS_OFFSET_6, address, family);
         if (address instanceof Inet6Address ipv6) {
             segment.set(ValueLayout.JAVA_INT, SCOPE_OFFSET, ipv6.getScopeId());
         }
@@ -56,9 +57,10 @@ final class SockaddrCodec {
     }
 
     /**
- * Writes an IP address into zeroed memory.
- * @param family the socket's address family
- */
+     * Writes an IP address into zeroed memory.
+     *
+     * @param family the socket's address family
+     */
     static void writeAddress(MemorySegment segment, long offset, InetAddress address, int family) {
         byte[] bytes = address.getAddress();
         long start = family == AF_INET ? offset : offset + BYTES_6 - bytes.length;
@@ -68,9 +70,7 @@ final class SockaddrCodec {
         }
     }
 
-    /**
- * Reads a socket address of either family.
- */
+    /** Reads a socket address of either family. */
     static InetSocketAddress read(MemorySegment segment, long offset) {
         InetAddress address =
                 segment.get(ValueLayout.JAVA_SHORT, offset) == AF_INET
@@ -84,10 +84,11 @@ final class SockaddrCodec {
     }
 
     /**
- * Reads an IP address.
- * @param family the socket's address family
- * @param scopeId the IPv6 scope ID; 0 for none
- */
+     * Reads an IP address.
+     *
+     * @param family the socket's address family
+     * @param scopeId the IPv6 scope ID; 0 for none
+     */
     static InetAddress readAddress(MemorySegment segment, long offset, int family, int scopeId) {
         byte[] bytes = new byte[family == AF_INET ? BYTES_4 : BYTES_6];
         MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, bytes, 0, bytes.length);
@@ -104,7 +105,8 @@ final class SockaddrCodec {
                     ? InetAddress.getByAddress(bytes)
                     : Inet6Address.getByAddress(null, bytes, scope);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("invalid IP address length: " + bytes.length + " bytes", e);
+            throw new IllegalStateException(
+                    "invalid IP address length: " + bytes.length + " bytes", e);
         }
     }
 }

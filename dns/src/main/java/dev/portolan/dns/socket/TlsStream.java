@@ -11,7 +11,8 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
 /**
- * A TLS layer over another {@link NonBlockingStream}. Each {@link #read} advances the handshake and runs its computations on the calling thread. Each write uses as few TLS records as possible.
+ * A TLS layer over another {@link NonBlockingStream}. Each {@link #read} advances the handshake and
+ * runs its computations on the calling thread. Each write uses as few TLS records as possible.
  */
 public final class TlsStream implements NonBlockingStream {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -20,14 +21,10 @@ public final class TlsStream implements NonBlockingStream {
     private final SSLEngine engine;
     private final Buffers buffers;
 
-    /**
- * The start of a TLS record that is not yet fully received.
- */
+    /** The start of a TLS record that is not yet fully received. */
     private ByteBuffer partialRecord = EMPTY;
 
-    /**
- * Scratch buffers for TLS records, shared by all streams of one thread.
- */
+    /** Scratch buffers for TLS records, shared by all streams of one thread. */
     public static final class Buffers {
         private static final int SIZE = 64 << 10;
 
@@ -36,17 +33,15 @@ public final class TlsStream implements NonBlockingStream {
     }
 
     /**
- * Creates a stream that owns the engine. A reference-counted engine is released on shutdown.
- */
+     * Creates a stream that owns the engine. A reference-counted engine is released on shutdown.
+     */
     public TlsStream(NonBlockingStream transport, SSLEngine engine, Buffers buffers) {
         this.transport = transport;
         this.engine = engine;
         this.buffers = buffers;
     }
 
-    /**
- * Starts the handshake as a client.
- */
+    /** Starts the handshake as a client. */
     public void beginHandshake() throws IOException {
         engine.beginHandshake();
         advanceHandshake(engine.getHandshakeStatus());
@@ -65,14 +60,13 @@ public final class TlsStream implements NonBlockingStream {
         while (unwrap(in, destination)) {
             // Continue with the next record.
         }
-        partialRecord = in.hasRemaining() ? ByteBuffer.allocate(in.remaining()).put(in).flip() : EMPTY;
+        partialRecord =
+                in.hasRemaining() ? ByteBuffer.allocate(in.remaining()).put(in).flip() : EMPTY;
         int read = destination.position() - before;
         return read == 0 && (count < 0 || engine.isInboundDone()) ? -1 : read;
     }
 
-    /**
- * Decrypts one record. Returns false if there is nothing more to process.
- */
+    /** Decrypts one record. Returns false if there is nothing more to process. */
     private boolean unwrap(ByteBuffer in, ByteBuffer destination) throws IOException {
         SSLEngineResult result = engine.unwrap(in, destination);
         advanceHandshake(result.getHandshakeStatus());
@@ -82,13 +76,14 @@ public final class TlsStream implements NonBlockingStream {
             case OK -> madeProgress && (in.hasRemaining() || !isHandshakeComplete());
             case BUFFER_UNDERFLOW, CLOSED -> false;
             case BUFFER_OVERFLOW ->
-                    throw new SSLException("a TLS record exceeds the " + destination.remaining() + " free bytes of the read buffer");
+                    throw new SSLException(
+                            "a TLS record exceeds the "
+                                    + destination.remaining()
+                                    + " free bytes of the read buffer");
         };
     }
 
-    /**
- * Runs the handshake until it completes or needs input from the peer.
- */
+    /** Runs the handshake until it completes or needs input from the peer. */
     private void advanceHandshake(HandshakeStatus initialStatus) throws IOException {
         HandshakeStatus status = initialStatus;
         while (true) {

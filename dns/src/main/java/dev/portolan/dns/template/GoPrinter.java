@@ -10,12 +10,11 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Implements the template functions {@code print}, {@code println} and {@code printf} like Go's {@code fmt} package.
+ * Implements the template functions {@code print}, {@code println} and {@code printf} like Go's
+ * {@code fmt} package.
  */
 final class GoPrinter {
-    /**
- * The limit on width and precision. A DNS record cannot be longer.
- */
+    /** The limit on width and precision. A DNS record cannot be longer. */
     private static final int MAX_WIDTH = 0xffff;
 
     private final String format;
@@ -29,16 +28,12 @@ final class GoPrinter {
         this.values = values;
     }
 
-    /**
- * Formats the value of an action, printing nil as Go templates do.
- */
+    /** Formats the value of an action, printing nil as Go templates do. */
     static String actionOutput(Object value) {
         return value == Nil.NIL ? "<no value>" : GoValueFormat.format(value);
     }
 
-    /**
- * Concatenates the values, with a space between two neighbors if neither is a string.
- */
+    /** Concatenates the values, with a space between two neighbors if neither is a string. */
     static String print(List<Object> values) {
         var text = new StringBuilder();
         for (int i = 0; i < values.size(); i++) {
@@ -53,12 +48,15 @@ final class GoPrinter {
     }
 
     static String println(List<Object> values) {
-        return values.stream().map(GoValueFormat::format).collect(Collectors.joining(" ", "", "\n"));
+        return values.stream()
+                .map(GoValueFormat::format)
+                .collect(Collectors.joining(" ", "", "\n"));
     }
 
     /**
- * Formats the remaining arguments according to the first. As in Go, a mismatched verb produces text such as {@code %!d(string=a)}.
- */
+     * Formats the remaining arguments according to the first. As in Go, a mismatched verb produces
+     * text such as {@code %!d(string=a)}.
+     */
     static String printf(List<Object> arguments) {
         if (arguments.isEmpty() || !(arguments.getFirst() instanceof String format)) {
             throw new TemplateException("printf expects a format string");
@@ -159,7 +157,8 @@ final class GoPrinter {
         return switch (verb) {
             case 'd' -> symbol + Long.toString(Math.abs(value));
             case 'x' -> symbol + prefix + Long.toString(Math.abs(value), 16);
-            case 'X' -> symbol + prefix + Long.toString(Math.abs(value), 16).toUpperCase(Locale.ROOT);
+            case 'X' ->
+                    symbol + prefix + Long.toString(Math.abs(value), 16).toUpperCase(Locale.ROOT);
             case 'o' -> symbol + Long.toString(Math.abs(value), 8);
             case 'b' -> symbol + Long.toString(Math.abs(value), 2);
             case 'c' -> Character.toString((int) value);

@@ -12,13 +12,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 
-/**
- * The functions that a Go template may call. Immutable.
- */
+/** The functions that a Go template may call. Immutable. */
 public final class GoTemplateFunctions {
     /**
- * Go's predefined functions, except {@code call} and escaping functions such as {@code html} and {@code js}.
- */
+     * Go's predefined functions, except {@code call} and escaping functions such as {@code html}
+     * and {@code js}.
+     */
     public static final GoTemplateFunctions BUILT_IN =
             new GoTemplateFunctions(
                     Map.ofEntries(
@@ -44,18 +43,18 @@ public final class GoTemplateFunctions {
         this.bodies = Map.copyOf(bodies);
     }
 
-    /**
- * The implementation of a function.
- */
+    /** The implementation of a function. */
     @FunctionalInterface
     interface Body {
         Object call(TemplateExecution.Arguments arguments);
     }
 
     /**
- * Returns a copy with an additional function.
- * @param body receives the evaluated arguments, and throws {@link TemplateException} if they are invalid
- */
+     * Returns a copy with an additional function.
+     *
+     * @param body receives the evaluated arguments, and throws {@link TemplateException} if they
+     *     are invalid
+     */
     public GoTemplateFunctions withFunction(String name, Function<List<Object>, Object> body) {
         Map<String, Body> extended = new HashMap<>(bodies);
         extended.put(name, arguments -> body.apply(arguments.all()));
@@ -67,8 +66,9 @@ public final class GoTemplateFunctions {
     }
 
     /**
- * Returns the first argument with the given truth value, or else the last one. Later arguments are not evaluated.
- */
+     * Returns the first argument with the given truth value, or else the last one. Later arguments
+     * are not evaluated.
+     */
     private static Object shortCircuit(TemplateExecution.Arguments arguments, boolean stopOn) {
         Object value = Nil.NIL;
         for (int i = 0; i < arguments.count(); i++) {
@@ -97,8 +97,9 @@ public final class GoTemplateFunctions {
     }
 
     /**
- * Implements {@code index}, as in {@code index .Match 1}. A missing map key yields an empty string.
- */
+     * Implements {@code index}, as in {@code index .Match 1}. A missing map key yields an empty
+     * string.
+     */
     private static Object index(List<Object> arguments) {
         if (arguments.isEmpty()) {
             throw new TemplateException("index expects at least 1 argument");
@@ -110,7 +111,8 @@ public final class GoTemplateFunctions {
                         case List<?> list -> list.get(checkIndex(key, list.size() - 1));
                         case String text -> (long) text.charAt(checkIndex(key, text.length() - 1));
                         case Map<?, ?> map -> Optional.<Object>ofNullable(map.get(key)).orElse("");
-                        default -> throw new TemplateException("index expects a string, list or map");
+                        default ->
+                                throw new TemplateException("index expects a string, list or map");
                     };
         }
         return value;
@@ -163,7 +165,8 @@ public final class GoTemplateFunctions {
 
     private static Object compare(TemplateExecution.Arguments arguments, IntPredicate predicate) {
         if (arguments.count() != 2) {
-            throw new TemplateException("a comparison expects 2 arguments, got " + arguments.count());
+            throw new TemplateException(
+                    "a comparison expects 2 arguments, got " + arguments.count());
         }
         Object left = arguments.get(0);
         Object right = arguments.get(1);

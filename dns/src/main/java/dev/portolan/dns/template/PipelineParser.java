@@ -4,9 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Parses the tokens of a Go template action into a pipeline.
- */
+/** Parses the tokens of a Go template action into a pipeline. */
 final class PipelineParser {
     private final TemplateSegment.Action action;
     private final List<TemplateToken> tokens;
@@ -16,10 +14,11 @@ final class PipelineParser {
     private int position;
 
     /**
- * Creates a parser for one action.
- * @param firstToken the index of the first token after any keywords
- * @param variables the variables in scope; the parser adds newly declared ones
- */
+     * Creates a parser for one action.
+     *
+     * @param firstToken the index of the first token after any keywords
+     * @param variables the variables in scope; the parser adds newly declared ones
+     */
     PipelineParser(
             TemplateSegment.Action action,
             int firstToken,
@@ -59,12 +58,14 @@ final class PipelineParser {
     }
 
     /**
- * Parses {@code $x :=}, {@code $x =} or {@code $i, $x :=}. Consumes nothing if there is no assignment.
- */
+     * Parses {@code $x :=}, {@code $x =} or {@code $i, $x :=}. Consumes nothing if there is no
+     * assignment.
+     */
     private List<String> parseAssignmentTargets() {
         int start = position;
         List<String> targets = new ArrayList<>();
-        while (position < tokens.size() && tokens.get(position).type() == TemplateToken.Type.VARIABLE) {
+        while (position < tokens.size()
+                && tokens.get(position).type() == TemplateToken.Type.VARIABLE) {
             targets.add(tokens.get(position++).text());
             if (accept(":=") || accept("=")) {
                 return List.copyOf(targets);
@@ -80,7 +81,9 @@ final class PipelineParser {
     private TemplatePipeline.Command parseCommand() {
         TemplateOperand operand = parseOperand();
         List<TemplateOperand> arguments = new ArrayList<>();
-        while (position < tokens.size() && !tokens.get(position).is("|") && !tokens.get(position).is(")")) {
+        while (position < tokens.size()
+                && !tokens.get(position).is("|")
+                && !tokens.get(position).is(")")) {
             arguments.add(parseOperand());
         }
         if (!arguments.isEmpty()
@@ -124,7 +127,8 @@ final class PipelineParser {
 
     private TemplateOperand resolveVariable(TemplateToken token) {
         if (!variables.contains(token.text())) {
-            throw new TemplateException("unknown variable $" + token.text(), text, token.position());
+            throw new TemplateException(
+                    "unknown variable $" + token.text(), text, token.position());
         }
         return new TemplateOperand.Variable(token.text());
     }

@@ -9,12 +9,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The interpreter for one execution of a Go template, with its output and variable stack. Not thread-safe.
+ * The interpreter for one execution of a Go template, with its output and variable stack. Not
+ * thread-safe.
  */
 final class TemplateExecution {
-    /**
- * The limit for ranging over an integer. A DNS record cannot hold more bytes than this.
- */
+    /** The limit for ranging over an integer. A DNS record cannot hold more bytes than this. */
     private static final int MAX_RANGE_ITERATIONS = 0xffff;
 
     private record Variable(String name, Object value) {}
@@ -76,9 +75,7 @@ final class TemplateExecution {
         });
     }
 
-    /**
- * Returns the elements to iterate over, sorted by index or key.
- */
+    /** Returns the elements to iterate over, sorted by index or key. */
     private static Map<Object, Object> rangeElements(Object value) {
         Map<Object, Object> elements = new TreeMap<>();
         switch (value) {
@@ -87,7 +84,11 @@ final class TemplateExecution {
             case Map<?, ?> map -> elements.putAll(map);
             case Long count -> {
                 if (count > MAX_RANGE_ITERATIONS) {
-                    throw new TemplateException("range over " + count + " exceeds the limit of " + MAX_RANGE_ITERATIONS);
+                    throw new TemplateException(
+                            "range over "
+                                    + count
+                                    + " exceeds the limit of "
+                                    + MAX_RANGE_ITERATIONS);
                 }
                 for (long i = 0; i < count; i++) {
                     elements.put(i, i);
@@ -100,8 +101,9 @@ final class TemplateExecution {
     }
 
     /**
- * Evaluates a pipeline, assigns the result to its variable if it has one, and returns the result.
- */
+     * Evaluates a pipeline, assigns the result to its variable if it has one, and returns the
+     * result.
+     */
     private Object evaluateAndAssign(TemplatePipeline pipeline, Object dot) {
         Object value = evaluatePipeline(pipeline, dot);
         assign(pipeline, List.of(value));
@@ -124,8 +126,9 @@ final class TemplateExecution {
     }
 
     /**
- * Returns the stack index of the innermost variable with this name. The parser has checked that it is declared.
- */
+     * Returns the stack index of the innermost variable with this name. The parser has checked that
+     * it is declared.
+     */
     private int indexOf(String name) {
         for (int i = variables.size() - 1; i > 0; i--) {
             if (variables.get(i).name().equals(name)) {
@@ -143,7 +146,8 @@ final class TemplateExecution {
         return previous.orElseThrow();
     }
 
-    private Object evaluateCommand(TemplatePipeline.Command command, Optional<Object> piped, Object dot) {
+    private Object evaluateCommand(
+            TemplatePipeline.Command command, Optional<Object> piped, Object dot) {
         if (command.operand() instanceof TemplateOperand.Function function) {
             return function.body().call(new Arguments(command, piped, dot));
         }
@@ -159,8 +163,9 @@ final class TemplateExecution {
     }
 
     /**
- * The arguments of a call. They are evaluated lazily, so that {@code and} and {@code or} can short-circuit.
- */
+     * The arguments of a call. They are evaluated lazily, so that {@code and} and {@code or} can
+     * short-circuit.
+     */
     final class Arguments {
         private final TemplatePipeline.Command command;
         private final Optional<Object> piped;
@@ -199,8 +204,10 @@ final class TemplateExecution {
         return switch (operand) {
             case TemplateOperand.Constant constant -> constant.value();
             case TemplateOperand.Dot ignored -> dot;
-            case TemplateOperand.Variable variable -> variables.get(indexOf(variable.name())).value();
-            case TemplateOperand.Parenthesized parenthesized -> evaluatePipeline(parenthesized.pipeline(), dot);
+            case TemplateOperand.Variable variable ->
+                    variables.get(indexOf(variable.name())).value();
+            case TemplateOperand.Parenthesized parenthesized ->
+                    evaluatePipeline(parenthesized.pipeline(), dot);
             case TemplateOperand.Function function ->
                     function.body()
                             .call(
@@ -224,13 +231,13 @@ final class TemplateExecution {
                     fields.field(name)
                             .orElseThrow(() -> new TemplateException("unknown field ." + name));
             case Map<?, ?> map -> Optional.<Object>ofNullable(map.get(name)).orElse(Nil.NIL);
-            default -> throw new TemplateException("cannot read field ." + name + " of a value without fields");
+            default ->
+                    throw new TemplateException(
+                            "cannot read field ." + name + " of a value without fields");
         };
     }
 
-    /**
- * Applies Go's definition of truth: everything except false, zero, nil and empty values.
- */
+    /** Applies Go's definition of truth: everything except false, zero, nil and empty values. */
     static boolean isTrue(Object value) {
         return switch (value) {
             case Boolean bool -> bool;

@@ -5,9 +5,7 @@ import dev.portolan.dns.expression.Nil;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Splits a Go template into literal text and actions, and each action into tokens.
- */
+/** Splits a Go template into literal text and actions, and each action into tokens. */
 final class TemplateLexer {
     private static final String OPEN = "{{";
     private static final String CLOSE = "}}";
@@ -49,8 +47,9 @@ final class TemplateLexer {
     }
 
     /**
- * Scans an action. Returns true if it ends with a trim marker, which removes the white space that follows.
- */
+     * Scans an action. Returns true if it ends with a trim marker, which removes the white space
+     * that follows.
+     */
     private boolean scanAction(int open) {
         List<TemplateToken> tokens = new ArrayList<>();
         boolean isComment = skipComment(open);
@@ -108,7 +107,8 @@ final class TemplateLexer {
             return new TemplateToken(TemplateToken.Type.LITERAL, "", scanNumber(), adjacent, start);
         }
         if (c == '"' || c == '`' || c == '\'') {
-            return new TemplateToken(TemplateToken.Type.LITERAL, "", scanQuoted(c), adjacent, start);
+            return new TemplateToken(
+                    TemplateToken.Type.LITERAL, "", scanQuoted(c), adjacent, start);
         }
         if (c == '.') {
             position++;
@@ -125,9 +125,12 @@ final class TemplateLexer {
 
     private static TemplateToken identifierOrLiteral(String name, boolean adjacent, int start) {
         return switch (name) {
-            case "true" -> new TemplateToken(TemplateToken.Type.LITERAL, name, true, adjacent, start);
-            case "false" -> new TemplateToken(TemplateToken.Type.LITERAL, name, false, adjacent, start);
-            case "nil" -> new TemplateToken(TemplateToken.Type.LITERAL, name, Nil.NIL, adjacent, start);
+            case "true" ->
+                    new TemplateToken(TemplateToken.Type.LITERAL, name, true, adjacent, start);
+            case "false" ->
+                    new TemplateToken(TemplateToken.Type.LITERAL, name, false, adjacent, start);
+            case "nil" ->
+                    new TemplateToken(TemplateToken.Type.LITERAL, name, Nil.NIL, adjacent, start);
             default -> new TemplateToken(TemplateToken.Type.NAME, name, "", adjacent, start);
         };
     }
@@ -142,7 +145,8 @@ final class TemplateLexer {
 
     private Object scanNumber() {
         int start = position++;
-        while (position < text.length() && (isLetter(position) || isDigit(position) || text.charAt(position) == '.')) {
+        while (position < text.length()
+                && (isLetter(position) || isDigit(position) || text.charAt(position) == '.')) {
             position++;
         }
         String digits = text.substring(start, position).replace("_", "");
@@ -155,9 +159,7 @@ final class TemplateLexer {
         }
     }
 
-    /**
- * Scans a string literal, or a character literal, whose value is its code point.
- */
+    /** Scans a string literal, or a character literal, whose value is its code point. */
     private Object scanQuoted(char quote) {
         int start = position++;
         var value = new StringBuilder();
@@ -173,7 +175,8 @@ final class TemplateLexer {
             return value.toString();
         }
         if (value.codePointCount(0, value.length()) != 1) {
-            throw new TemplateException("a character literal must contain exactly one character", text, start);
+            throw new TemplateException(
+                    "a character literal must contain exactly one character", text, start);
         }
         return (long) value.codePointAt(0);
     }

@@ -5,13 +5,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * A recursive-descent parser that builds the syntax tree of a Go template.
- */
+/** A recursive-descent parser that builds the syntax tree of a Go template. */
 final class TemplateParser {
-    /**
- * Keywords of Go templates that a single-line record does not need.
- */
+    /** Keywords of Go templates that a single-line record does not need. */
     private static final Set<String> UNSUPPORTED_KEYWORDS =
             Set.of("define", "template", "block", "break", "continue");
 
@@ -31,15 +27,18 @@ final class TemplateParser {
         var parser = new TemplateParser(text, functions);
         List<TemplateNode> nodes = parser.parseNodes();
         if (parser.position < parser.segments.size()) {
-            TemplateSegment.Action end = (TemplateSegment.Action) parser.segments.get(parser.position);
-            throw new TemplateException("unexpected {{" + end.keyword() + "}}", text, end.position());
+            TemplateSegment.Action end =
+                    (TemplateSegment.Action) parser.segments.get(parser.position);
+            throw new TemplateException(
+                    "unexpected {{" + end.keyword() + "}}", text, end.position());
         }
         return nodes;
     }
 
     /**
- * Parses nodes up to the end of input, or the {@code end} or {@code else} of the enclosing block.
- */
+     * Parses nodes up to the end of input, or the {@code end} or {@code else} of the enclosing
+     * block.
+     */
     private List<TemplateNode> parseNodes() {
         List<TemplateNode> nodes = new ArrayList<>();
         while (position < segments.size()) {
@@ -73,10 +72,13 @@ final class TemplateParser {
     }
 
     /**
- * Parses an {@code if}, {@code with} or {@code range} block.
- * @param opening the first action of an {@code else if} chain, whose branches share one {@code end}
- */
-    private TemplateNode parseControl(String keyword, TemplateSegment.Action action, TemplateSegment.Action opening) {
+     * Parses an {@code if}, {@code with} or {@code range} block.
+     *
+     * @param opening the first action of an {@code else if} chain, whose branches share one {@code
+     *     end}
+     */
+    private TemplateNode parseControl(
+            String keyword, TemplateSegment.Action action, TemplateSegment.Action opening) {
         int firstToken = action.keyword().equals("else") ? 2 : 1;
         Set<String> outerVariables = Set.copyOf(variables);
         TemplatePipeline pipeline = parsePipeline(action, firstToken);
@@ -91,8 +93,10 @@ final class TemplateParser {
     }
 
     private List<TemplateNode> parseElse(String keyword, TemplateSegment.Action opening) {
-        if (position >= segments.size() || !(segments.get(position) instanceof TemplateSegment.Action next)) {
-            throw new TemplateException("no {{end}} for {{" + keyword + "}}", text, opening.position());
+        if (position >= segments.size()
+                || !(segments.get(position) instanceof TemplateSegment.Action next)) {
+            throw new TemplateException(
+                    "no {{end}} for {{" + keyword + "}}", text, opening.position());
         }
         position++;
         if (next.keyword().equals("end")) {
@@ -107,7 +111,8 @@ final class TemplateParser {
         if (position >= segments.size()
                 || !(segments.get(position) instanceof TemplateSegment.Action end)
                 || !end.keyword().equals("end")) {
-            throw new TemplateException("no {{end}} for {{" + keyword + "}}", text, opening.position());
+            throw new TemplateException(
+                    "no {{end}} for {{" + keyword + "}}", text, opening.position());
         }
         requireTokenCount(end, 1);
         position++;
@@ -121,14 +126,17 @@ final class TemplateParser {
     }
 
     private TemplatePipeline parsePipeline(TemplateSegment.Action action, int firstToken) {
-        TemplatePipeline pipeline = new PipelineParser(action, firstToken, functions, variables, text).parse();
+        TemplatePipeline pipeline =
+                new PipelineParser(action, firstToken, functions, variables, text).parse();
         if (pipeline.variables().size() > 1 && !action.keyword().equals("range")) {
-            throw new TemplateException("only range can declare two variables", text, action.position());
+            throw new TemplateException(
+                    "only range can declare two variables", text, action.position());
         }
         return pipeline;
     }
 
     private TemplateException unexpected(TemplateSegment.Action action, int tokenIndex) {
-        return new TemplateException("unexpected token", text, action.tokens().get(tokenIndex).position());
+        return new TemplateException(
+                "unexpected token", text, action.tokens().get(tokenIndex).position());
     }
 }

@@ -2,9 +2,11 @@ package dev.portolan.dns.template;
 
 /**
  * A lexical token inside a Go template action.
+ *
  * @param text a symbol, or a name without its leading dot or dollar sign
  * @param value the parsed value of a literal
- * @param adjacent whether no white space precedes the token, as with the second field of {@code .A.B}
+ * @param adjacent whether no white space precedes the token, as with the second field of {@code
+ *     .A.B}
  * @param position the zero-based offset in the template
  */
 record TemplateToken(Type type, String text, Object value, boolean adjacent, int position) {

@@ -6,6 +6,7 @@ import java.util.List;
 
 /**
  * The set of names that are forwarded to upstreams.
+ *
  * @param from the forwarded zone
  * @param except the subzones that are not forwarded
  */

@@ -10,19 +10,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A parser for upstream arguments, which are IP addresses or files in resolv.conf format.
- */
+/** A parser for upstream arguments, which are IP addresses or files in resolv.conf format. */
 public final class ResolvConf {
     private static final int DEFAULT_PORT = 53;
 
     private ResolvConf() {}
 
     /**
- * Returns the upstream addresses of an argument.
- * @param text for example {@code 192.0.2.1}, {@code [2001:db8::1]:5353} or {@code /etc/resolv.conf}
- * @throws IllegalArgumentException if it is neither an address nor a valid file
- */
+     * Returns the upstream addresses of an argument.
+     *
+     * @param text for example {@code 192.0.2.1}, {@code [2001:db8::1]:5353} or {@code
+     *     /etc/resolv.conf}
+     * @throws IllegalArgumentException if it is neither an address nor a valid file
+     */
     public static List<HostPort> addresses(String text) {
         Path file = Path.of(text);
         return Files.isRegularFile(file)

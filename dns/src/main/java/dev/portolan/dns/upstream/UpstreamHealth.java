@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The health check of one upstream. After a failed query, the upstream is probed until it responds with any rcode. Thread-safe.
+ * The health check of one upstream. After a failed query, the upstream is probed until it responds
+ * with any rcode. Thread-safe.
  */
 public final class UpstreamHealth implements AutoCloseable {
     private final Duration interval;
@@ -19,23 +20,24 @@ public final class UpstreamHealth implements AutoCloseable {
     private final AtomicBoolean probing = new AtomicBoolean();
     private volatile boolean closed;
 
-    /**
- * A health check query.
- */
+    /** A health check query. */
     @FunctionalInterface
     public interface Probe {
         /**
- * Sends the query and waits for a response.
- * @throws IOException if none arrives in time
- */
+         * Sends the query and waits for a response.
+         *
+         * @throws IOException if none arrives in time
+         */
         void send() throws IOException;
     }
 
     /**
- * Creates a health check.
- * @param interval the delay between probes
- * @param maxFails the number of consecutive failed probes that marks the upstream as down; 0 disables probing
- */
+     * Creates a health check.
+     *
+     * @param interval the delay between probes
+     * @param maxFails the number of consecutive failed probes that marks the upstream as down; 0
+     *     disables probing
+     */
     public UpstreamHealth(Duration interval, int maxFails, Probe probe, Counter failedProbes) {
         this.interval = interval;
         this.maxFails = maxFails;
@@ -47,9 +49,7 @@ public final class UpstreamHealth implements AutoCloseable {
         return maxFails > 0 && failures.get() >= maxFails;
     }
 
-    /**
- * Starts probing, unless it is already running or disabled.
- */
+    /** Starts probing, unless it is already running or disabled. */
     public void onQueryFailed() {
         if (maxFails > 0 && !closed && probing.compareAndSet(false, true)) {
             Thread.ofVirtual().name("dns-upstream-probe").start(this::probeUntilHealthy);
@@ -80,9 +80,7 @@ public final class UpstreamHealth implements AutoCloseable {
         }
     }
 
-    /**
- * Stops probing.
- */
+    /** Stops probing. */
     @Override
     public void close() {
         closed = true;

@@ -1,9 +1,9 @@
 package dev.portolan.dns.upstream;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
-import dev.portolan.dns.plugin.SetupInput;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.DomainName;
 
 import java.io.IOException;
@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A parser for the syntax that all forwarding directives share: {@code FROM TO... { except ZONES...; policy POLICY; tls [CERT KEY] [CA]; tls_servername NAME }}. Methods throw a {@link dev.portolan.dns.corefile.CorefileException} on invalid input.
+ * A parser for the syntax that all forwarding directives share: {@code FROM TO... { except
+ * ZONES...; policy POLICY; tls [CERT KEY] [CA]; tls_servername NAME }}. Methods throw a {@link
+ * dev.portolan.dns.corefile.CorefileException} on invalid input.
  */
 public final class UpstreamOptions {
     private static final int MAX_UPSTREAMS = 15;
@@ -35,8 +37,9 @@ public final class UpstreamOptions {
     }
 
     /**
- * Parses a line of the directive's block. Returns false if it is not one of the shared properties.
- */
+     * Parses a line of the directive's block. Returns false if it is not one of the shared
+     * properties.
+     */
     public boolean parseProperty(Directive line) {
         switch (line.keyword()) {
             case "except" -> {
@@ -55,9 +58,7 @@ public final class UpstreamOptions {
         return true;
     }
 
-    /**
- * Returns an entry for each zone that FROM expands to.
- */
+    /** Returns an entry for each zone that FROM expands to. */
     public List<ForwardZone> forwardZones() {
         return input.zonesOrBlock(directive.args().subList(0, 1)).stream()
                 .map(from -> new ForwardZone(from, except))
@@ -65,9 +66,10 @@ public final class UpstreamOptions {
     }
 
     /**
- * Parses the TO arguments.
- * @param parser converts one argument, or throws an {@link IllegalArgumentException}
- */
+     * Parses the TO arguments.
+     *
+     * @param parser converts one argument, or throws an {@link IllegalArgumentException}
+     */
     public <T> List<T> upstreams(Function<String, List<T>> parser) {
         List<T> upstreams = new ArrayList<>();
         for (CorefileToken token : directive.args().subList(1, directive.args().size())) {
@@ -91,26 +93,23 @@ public final class UpstreamOptions {
         return policy;
     }
 
-    /**
- * Returns the name expected in the upstream's certificate.
- */
+    /** Returns the name expected in the upstream's certificate. */
     public Optional<String> serverName() {
         return serverName;
     }
 
-    /**
- * Returns true if {@code tls} or {@code tls_servername} is set.
- */
+    /** Returns true if {@code tls} or {@code tls_servername} is set. */
     public boolean hasTlsOptions() {
         return tls.isPresent() || serverName.isPresent();
     }
 
-    /**
- * Loads the files of the {@code tls} property.
- */
+    /** Loads the files of the {@code tls} property. */
     public UpstreamTls tls() {
         List<Path> files =
-                tls.stream().flatMap(line -> line.argValues().stream()).map(input::resolvePath).toList();
+                tls.stream()
+                        .flatMap(line -> line.argValues().stream())
+                        .map(input::resolvePath)
+                        .toList();
         if (files.size() > UpstreamTls.MAX_FILES) {
             throw tls.orElse(directive).wrongArguments();
         }

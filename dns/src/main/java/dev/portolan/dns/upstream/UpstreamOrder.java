@@ -10,26 +10,23 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
-/**
- * The order in which upstreams are tried for each query. Thread-safe.
- */
+/** The order in which upstreams are tried for each query. Thread-safe. */
 public final class UpstreamOrder {
     private final Policy policy;
     private final RandomGenerator random;
     private final AtomicInteger roundRobinCounter = new AtomicInteger();
 
-    /**
- * The values of the {@code policy} property.
- */
+    /** The values of the {@code policy} property. */
     public enum Policy {
         RANDOM,
         ROUND_ROBIN,
         SEQUENTIAL;
 
         /**
- * Parses a {@code policy} line.
- * @throws dev.portolan.dns.corefile.CorefileException if the policy is unknown
- */
+         * Parses a {@code policy} line.
+         *
+         * @throws dev.portolan.dns.corefile.CorefileException if the policy is unknown
+         */
         public static Policy of(Directive line) {
             try {
                 return valueOf(line.singleArg().toUpperCase(Locale.ROOT));
@@ -47,9 +44,7 @@ public final class UpstreamOrder {
         this.random = random;
     }
 
-    /**
- * Returns the upstreams in the order for the next query.
- */
+    /** Returns the upstreams in the order for the next query. */
     public <T> List<T> of(List<T> upstreams) {
         if (upstreams.size() < 2) {
             return upstreams;
@@ -59,7 +54,8 @@ public final class UpstreamOrder {
             case RANDOM -> Collections.shuffle(ordered, Random.from(random));
             case ROUND_ROBIN ->
                     Collections.rotate(
-                            ordered, -Math.floorMod(roundRobinCounter.getAndIncrement(), ordered.size()));
+                            ordered,
+                            -Math.floorMod(roundRobinCounter.getAndIncrement(), ordered.size()));
             case SEQUENTIAL -> {}
         }
         return ordered;

@@ -21,9 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * A query encoded for an upstream server, with a new message ID to resist spoofing (RFC 5452).
- */
+/** A query encoded for an upstream server, with a new message ID to resist spoofing (RFC 5452). */
 public final class UpstreamQuery {
     private static final int UDP_PAYLOAD_BYTES = 1232;
     private static final int PADDING_OPTION = 12;
@@ -41,10 +39,11 @@ public final class UpstreamQuery {
     }
 
     /**
- * Encodes a query.
- * @param id a random message ID
- * @throws IOException if the name is invalid
- */
+     * Encodes a query.
+     *
+     * @param id a random message ID
+     * @throws IOException if the name is invalid
+     */
     public static UpstreamQuery of(Query query, int id) throws IOException {
         var message = new Message(id);
         Header header = message.getHeader();
@@ -56,13 +55,13 @@ public final class UpstreamQuery {
                         new Name(query.name().toWire()), query.type(), query.recordClass());
         message.addRecord(question, Section.QUESTION);
         int flags = query.dnssecOk() ? 0x8000 : 0;
-        message.addRecord(new OPTRecord(UDP_PAYLOAD_BYTES, 0, 0, flags, forwardedOptions(query)), Section.ADDITIONAL);
+        message.addRecord(
+                new OPTRecord(UDP_PAYLOAD_BYTES, 0, 0, flags, forwardedOptions(query)),
+                Section.ADDITIONAL);
         return new UpstreamQuery(id, question, message.toWire());
     }
 
-    /**
- * Returns the encoded message. Callers must not modify the array.
- */
+    /** Returns the encoded message. Callers must not modify the array. */
     public byte[] bytes() {
         return bytes;
     }
@@ -73,9 +72,7 @@ public final class UpstreamQuery {
         }
     }
 
-    /**
- * Returns the client's EDNS options without the hop-by-hop ones.
- */
+    /** Returns the client's EDNS options without the hop-by-hop ones. */
     private static List<EDNSOption> forwardedOptions(Query query) {
         if (query.edns().isEmpty() || query.edns().get().options().isEmpty()) {
             return List.of();
@@ -91,10 +88,11 @@ public final class UpstreamQuery {
     }
 
     /**
- * Parses the upstream's response.
- * @param source the name of the calling plugin
- * @throws IOException if the response is malformed or does not match this query
- */
+     * Parses the upstream's response.
+     *
+     * @param source the name of the calling plugin
+     * @throws IOException if the response is malformed or does not match this query
+     */
     public Reply parseResponse(byte[] response, int length, String source) throws IOException {
         Message message = new Message(Arrays.copyOf(response, length));
         Record echoed = message.getQuestion();
@@ -104,9 +102,7 @@ public final class UpstreamQuery {
         return toReply(message, source);
     }
 
-    /**
- * Returns true if the message is a response with this query's ID.
- */
+    /** Returns true if the message is a response with this query's ID. */
     public boolean isAnsweredBy(byte[] response, int length) {
         return length >= HEADER_BYTES
                 && ((response[0] & 0xff) << 8 | (response[1] & 0xff)) == id
@@ -118,8 +114,11 @@ public final class UpstreamQuery {
         Reply reply =
                 Reply.empty(message.getRcode(), 0, source, "")
                         .withFlag(HeaderFlags.AUTHORITATIVE, header.getFlag(org.xbill.DNS.Flags.AA))
-                        .withFlag(HeaderFlags.RECURSION_AVAILABLE, header.getFlag(org.xbill.DNS.Flags.RA))
-                        .withFlag(HeaderFlags.AUTHENTIC_DATA, header.getFlag(org.xbill.DNS.Flags.AD))
+                        .withFlag(
+                                HeaderFlags.RECURSION_AVAILABLE,
+                                header.getFlag(org.xbill.DNS.Flags.RA))
+                        .withFlag(
+                                HeaderFlags.AUTHENTIC_DATA, header.getFlag(org.xbill.DNS.Flags.AD))
                         .withFlag(HeaderFlags.TRUNCATED, header.getFlag(org.xbill.DNS.Flags.TC))
                         .withSections(
                                 records(message, Section.ANSWER),
@@ -129,8 +128,9 @@ public final class UpstreamQuery {
     }
 
     /**
- * Copies the Extended DNS Error and Client Subnet options. A non-zero scope makes the reply client-specific (RFC 7871 §7.3).
- */
+     * Copies the Extended DNS Error and Client Subnet options. A non-zero scope makes the reply
+     * client-specific (RFC 7871 §7.3).
+     */
     private static Reply withOptions(Reply plain, OPTRecord opt) throws IOException {
         Reply reply = plain;
         for (EDNSOption option : opt.getOptions()) {
@@ -139,7 +139,8 @@ public final class UpstreamQuery {
                 byte[] wire = option.toWire();
                 byte[] data = Arrays.copyOfRange(wire, 4, wire.length);
                 reply = reply.with(new EdnsOption(option.getCode(), data));
-                if (option.getCode() == EdnsOption.CLIENT_SUBNET && data[SCOPE_PREFIX_OFFSET] != 0) {
+                if (option.getCode() == EdnsOption.CLIENT_SUBNET
+                        && data[SCOPE_PREFIX_OFFSET] != 0) {
                     reply = reply.forThisClientOnly();
                 }
             }

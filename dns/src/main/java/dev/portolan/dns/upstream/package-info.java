@@ -1,5 +1,6 @@
 /**
- * The code shared by plugins that query upstream servers: options, selection order, health checks and TLS.
+ * The code shared by plugins that query upstream servers: options, selection order, health checks
+ * and TLS.
  */
 @NullMarked
 package dev.portolan.dns.upstream;

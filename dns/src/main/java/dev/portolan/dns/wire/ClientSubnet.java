@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The EDNS Client Subnet option (RFC 7871), with which a resolver reports its client's network. Immutable.
- * 
+ * The EDNS Client Subnet option (RFC 7871), with which a resolver reports its client's network.
+ * Immutable.
+ *
  * <pre>
  * family (2 bytes) | source prefix (1) | scope prefix (1) | address, truncated to the prefix
  * </pre>
@@ -25,9 +26,7 @@ public final class ClientSubnet {
         this.address = address;
     }
 
-    /**
- * Parses the option of a query. Returns empty if it is malformed, which requires FORMERR.
- */
+    /** Parses the option of a query. Returns empty if it is malformed, which requires FORMERR. */
     public static Optional<ClientSubnet> parse(EdnsOption option) {
         byte[] data = option.bytes();
         if (data.length < ADDRESS_OFFSET || data[3] != 0) {
@@ -44,31 +43,26 @@ public final class ClientSubnet {
         return Optional.of(new ClientSubnet(family, prefixLength, address));
     }
 
-    /**
- * Returns true if the client withholds its network by sending a prefix length of 0.
- */
+    /** Returns true if the client withholds its network by sending a prefix length of 0. */
     public boolean isOptOut() {
         return prefixLength == 0;
     }
 
-    /**
- * Returns the source prefix length in bits.
- */
+    /** Returns the source prefix length in bits. */
     public int prefixLength() {
         return prefixLength;
     }
 
-    /**
- * Returns a copy of the address, padded with zeros to 4 or 16 bytes.
- */
+    /** Returns a copy of the address, padded with zeros to 4 or 16 bytes. */
     public byte[] address() {
         return address.clone();
     }
 
     /**
- * Returns the option for the response.
- * @param scopePrefixLength the prefix length for which the answer is valid; 0 for all clients
- */
+     * Returns the option for the response.
+     *
+     * @param scopePrefixLength the prefix length for which the answer is valid; 0 for all clients
+     */
     public EdnsOption toResponseOption(int scopePrefixLength) {
         byte[] data = new byte[ADDRESS_OFFSET + (prefixLength + 7) / 8];
         data[1] = (byte) family;

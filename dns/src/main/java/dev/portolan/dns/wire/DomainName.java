@@ -8,14 +8,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An absolute domain name in wire format (RFC 1035 §3.1). Preserves letter case, but comparisons ignore ASCII case (RFC 4343). Immutable.
+ * An absolute domain name in wire format (RFC 1035 §3.1). Preserves letter case, but comparisons
+ * ignore ASCII case (RFC 4343). Immutable.
  */
 public final class DomainName {
     public static final DomainName ROOT = new DomainName(new byte[] {0});
 
-    /**
- * The maximum wire length of a name, in bytes.
- */
+    /** The maximum wire length of a name, in bytes. */
     public static final int MAX_LENGTH = 255;
 
     private static final int MAX_LABEL_LENGTH = 63;
@@ -31,9 +30,11 @@ public final class DomainName {
     }
 
     /**
- * Parses presentation format. The trailing dot is optional. Supports the escapes {@code \.}, <code>\\</code> and {@code \DDD}.
- * @throws IllegalArgumentException if the name or a label is too long, or a label is empty
- */
+     * Parses presentation format. The trailing dot is optional. Supports the escapes {@code \.},
+     * <code>\\</code> and {@code \DDD}.
+     *
+     * @throws IllegalArgumentException if the name or a label is too long, or a label is empty
+     */
     public static DomainName parse(String text) {
         if (text.isEmpty() || text.equals(".")) {
             return ROOT;
@@ -83,17 +84,16 @@ public final class DomainName {
         wire[start] = (byte) length;
     }
 
-    /**
- * Wraps a name in uncompressed wire format, without validating or copying the array.
- */
+    /** Wraps a name in uncompressed wire format, without validating or copying the array. */
     public static DomainName ofWire(byte[] wire) {
         return new DomainName(wire);
     }
 
     /**
- * Returns {@code parent} with {@code labels} prepended.
- * @throws IllegalArgumentException if a label is invalid or the result is too long
- */
+     * Returns {@code parent} with {@code labels} prepended.
+     *
+     * @throws IllegalArgumentException if a label is invalid or the result is too long
+     */
     public static DomainName below(DomainName parent, String... labels) {
         int length = parent.wire.length;
         for (String label : labels) {
@@ -119,12 +119,12 @@ public final class DomainName {
         return new DomainName(wire);
     }
 
-    /**
- * Returns true if this name is {@code zone} or a subdomain of it.
- */
+    /** Returns true if this name is {@code zone} or a subdomain of it. */
     public boolean isWithin(DomainName zone) {
         int suffixStart = wire.length - zone.wire.length;
-        if (suffixStart < 0 || !Arrays.equals(lower, suffixStart, lower.length, zone.lower, 0, zone.lower.length)) {
+        if (suffixStart < 0
+                || !Arrays.equals(
+                        lower, suffixStart, lower.length, zone.lower, 0, zone.lower.length)) {
             return false;
         }
         int position = 0;
@@ -134,9 +134,7 @@ public final class DomainName {
         return position == suffixStart;
     }
 
-    /**
- * Returns true if the leftmost label matches {@code label}, which must be in lower case.
- */
+    /** Returns true if the leftmost label matches {@code label}, which must be in lower case. */
     public boolean hasFirstLabel(String label) {
         if (lower[0] != label.length()) {
             return false;
@@ -150,8 +148,9 @@ public final class DomainName {
     }
 
     /**
- * Returns the labels before {@code zone}, in lower case and from left to right. This name must be within the zone.
- */
+     * Returns the labels before {@code zone}, in lower case and from left to right. This name must
+     * be within the zone.
+     */
     public List<String> labelsBelow(DomainName zone) {
         int suffixStart = wire.length - zone.wire.length;
         List<String> labels = new ArrayList<>(6);
@@ -163,9 +162,7 @@ public final class DomainName {
         return labels;
     }
 
-    /**
- * Returns the suffix that corresponds to {@code zone}, in this name's letter case.
- */
+    /** Returns the suffix that corresponds to {@code zone}, in this name's letter case. */
     public DomainName suffixLike(DomainName zone) {
         return zone.wire.length == wire.length
                 ? this
@@ -174,9 +171,10 @@ public final class DomainName {
     }
 
     /**
- * Returns this name with the suffix {@code zone} replaced. This name must be within the zone.
- * @throws IllegalArgumentException if the result is too long
- */
+     * Returns this name with the suffix {@code zone} replaced. This name must be within the zone.
+     *
+     * @throws IllegalArgumentException if the result is too long
+     */
     public DomainName replaceSuffix(DomainName zone, DomainName replacement) {
         int prefixLength = wire.length - zone.wire.length;
         if (prefixLength + replacement.wire.length > MAX_LENGTH) {
@@ -188,9 +186,7 @@ public final class DomainName {
         return new DomainName(result);
     }
 
-    /**
- * Returns this name without its first label. The parent of the root is the root.
- */
+    /** Returns this name without its first label. The parent of the root is the root. */
     public DomainName parent() {
         return isRoot()
                 ? this
@@ -209,9 +205,7 @@ public final class DomainName {
         return count;
     }
 
-    /**
- * Returns the uncompressed wire length in bytes.
- */
+    /** Returns the uncompressed wire length in bytes. */
     public int length() {
         return wire.length;
     }
@@ -220,16 +214,12 @@ public final class DomainName {
         return wire;
     }
 
-    /**
- * Returns a copy of the uncompressed wire format.
- */
+    /** Returns a copy of the uncompressed wire format. */
     public byte[] toWire() {
         return wire.clone();
     }
 
-    /**
- * Returns the canonical, lower-case wire format (RFC 4034 §6.2).
- */
+    /** Returns the canonical, lower-case wire format (RFC 4034 §6.2). */
     public byte[] toLowerWire() {
         return lower.clone();
     }
@@ -238,9 +228,7 @@ public final class DomainName {
         return Arrays.equals(wire, other.wire);
     }
 
-    /**
- * Returns the presentation format in lower case, for map keys and messages.
- */
+    /** Returns the presentation format in lower case, for map keys and messages. */
     public String lowerCase() {
         return format(lower);
     }
@@ -257,9 +245,7 @@ public final class DomainName {
         return hash;
     }
 
-    /**
- * Returns the presentation format with a trailing dot, in the original case.
- */
+    /** Returns the presentation format with a trailing dot, in the original case. */
     @Override
     public String toString() {
         return format(wire);
@@ -295,8 +281,8 @@ public final class DomainName {
     }
 
     /**
- * Converts all bytes alike. Length bytes are below 64, so they are never mistaken for letters.
- */
+     * Converts all bytes alike. Length bytes are below 64, so they are never mistaken for letters.
+     */
     private static byte[] toLowerCase(byte[] wire) {
         byte[] lower = wire.clone();
         for (int i = 0; i < lower.length; i++) {

@@ -6,9 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 
-/**
- * An EDNS option (RFC 6891 §6.1.2). Immutable.
- */
+/** An EDNS option (RFC 6891 §6.1.2). Immutable. */
 public final class EdnsOption {
     public static final int NSID = 3;
     public static final int CLIENT_SUBNET = 8;
@@ -25,10 +23,11 @@ public final class EdnsOption {
     }
 
     /**
- * Creates an Extended DNS Error option (RFC 8914).
- * @param infoCode the INFO-CODE from 0 to 65535, such as 15 for <i>Blocked</i>
- * @param text a human-readable explanation; may be empty
- */
+     * Creates an Extended DNS Error option (RFC 8914).
+     *
+     * @param infoCode the INFO-CODE from 0 to 65535, such as 15 for <i>Blocked</i>
+     * @param text a human-readable explanation; may be empty
+     */
     public static EdnsOption extendedError(int infoCode, String text) {
         byte[] textBytes = text.getBytes(StandardCharsets.UTF_8);
         byte[] data = new byte[2 + textBytes.length];
@@ -39,9 +38,10 @@ public final class EdnsOption {
     }
 
     /**
- * Creates an edns-tcp-keepalive option (RFC 7828).
- * @param idleTimeout the idle timeout, encoded in units of 100 ms
- */
+     * Creates an edns-tcp-keepalive option (RFC 7828).
+     *
+     * @param idleTimeout the idle timeout, encoded in units of 100 ms
+     */
     public static EdnsOption tcpKeepalive(Duration idleTimeout) {
         long tenths = Math.min(idleTimeout.toMillis() / 100, 0xffff);
         return new EdnsOption(TCP_KEEPALIVE, new byte[] {(byte) (tenths >> 8), (byte) tenths});
@@ -51,9 +51,7 @@ public final class EdnsOption {
         return code;
     }
 
-    /**
- * Returns a copy of the option data.
- */
+    /** Returns a copy of the option data. */
     public byte[] data() {
         return data.clone();
     }

@@ -1,8 +1,6 @@
 package dev.portolan.dns.wire;
 
-/**
- * The Extended DNS Errors (RFC 8914 §4) that this server adds to error responses.
- */
+/** The Extended DNS Errors (RFC 8914 §4) that this server adds to error responses. */
 public enum ExtendedError {
     NOT_READY(14),
     PROHIBITED(18),

@@ -6,19 +6,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * The decoder for query packets. Never throws on bad input, and reads every byte at most twice.
- */
+/** The decoder for query packets. Never throws on bad input, and reads every byte at most twice. */
 public final class QueryDecoder {
     private static final int HEADER_BYTES = 12;
     private static final int FLAG_RESPONSE = 0x8000;
     private static final int HEADER_FLAGS =
-            HeaderFlags.RECURSION_DESIRED | HeaderFlags.AUTHENTIC_DATA | HeaderFlags.CHECKING_DISABLED;
+            HeaderFlags.RECURSION_DESIRED
+                    | HeaderFlags.AUTHENTIC_DATA
+                    | HeaderFlags.CHECKING_DISABLED;
     private static final int MAX_RECORDS = 64;
 
-    /**
- * The size of the serial and the four timers at the end of an SOA record.
- */
+    /** The size of the serial and the four timers at the end of an SOA record. */
     private static final int SOA_FIXED_BYTES = 20;
 
     private final byte[] bytes;
@@ -32,24 +30,19 @@ public final class QueryDecoder {
         this.end = length;
     }
 
-    /**
- * The outcome of decoding a packet.
- */
+    /** The outcome of decoding a packet. */
     public sealed interface Result {
-        /**
- * A well-formed query.
- */
+        /** A well-formed query. */
         record Valid(Query query) implements Result {}
 
-        /**
- * A malformed query, with the header fields needed for an error response.
- */
+        /** A malformed query, with the header fields needed for an error response. */
         record Invalid(int id, int opcode, boolean recursionDesired, int responseCode)
                 implements Result {}
 
         /**
- * A response, or a packet shorter than a header. Answering it could start an endless loop between two servers.
- */
+         * A response, or a packet shorter than a header. Answering it could start an endless loop
+         * between two servers.
+         */
         record Ignored() implements Result {}
     }
 
@@ -107,8 +100,9 @@ public final class QueryDecoder {
     }
 
     /**
- * Reads the query name. Compression is invalid here, because no earlier name exists to point to.
- */
+     * Reads the query name. Compression is invalid here, because no earlier name exists to point
+     * to.
+     */
     private DomainName readName() {
         int start = position;
         while (true) {
@@ -127,9 +121,10 @@ public final class QueryDecoder {
         return DomainName.ofWire(Arrays.copyOfRange(bytes, start, position));
     }
 
-/**
- * Scans the records after the question, notes any SOA serial and TSIG, and returns the OPT record.
- */
+    /**
+     * Scans the records after the question, notes any SOA serial and TSIG, and returns the OPT
+     * record.
+     */
     private Optional<Query.Edns> readRecords(int answerAndAuthority, int additional) {
         if (answerAndAuthority + additional > MAX_RECORDS) {
             throw new MalformedException();
@@ -170,9 +165,7 @@ public final class QueryDecoder {
         return found;
     }
 
-    /**
- * Reads the EDNS options. Allocates nothing in the common case that there are none.
- */
+    /** Reads the EDNS options. Allocates nothing in the common case that there are none. */
     private List<EdnsOption> readOptions(int from, int to) {
         if (from == to) {
             return List.of();
@@ -195,9 +188,7 @@ public final class QueryDecoder {
         return options;
     }
 
-    /**
- * Skips a possibly compressed name. Returns true if it is the root.
- */
+    /** Skips a possibly compressed name. Returns true if it is the root. */
     private boolean skipName() {
         int start = position;
         while (true) {

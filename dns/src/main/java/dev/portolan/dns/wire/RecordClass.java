@@ -3,9 +3,7 @@ package dev.portolan.dns.wire;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/**
- * The DNS class numbers and their mnemonics (RFC 1035 §3.2.4).
- */
+/** The DNS class numbers and their mnemonics (RFC 1035 §3.2.4). */
 public final class RecordClass {
     public static final int ANY = 255;
 
@@ -14,9 +12,7 @@ public final class RecordClass {
 
     private RecordClass() {}
 
-    /**
- * Returns the mnemonic, such as {@code IN}, or the generic form, such as {@code CLASS32}.
- */
+    /** Returns the mnemonic, such as {@code IN}, or the generic form, such as {@code CLASS32}. */
     public static String name(int recordClass) {
         return BY_NAME.entrySet().stream()
                 .filter(entry -> entry.getValue() == recordClass)
@@ -25,9 +21,7 @@ public final class RecordClass {
                 .orElseGet(() -> "CLASS" + recordClass);
     }
 
-    /**
- * Returns the class for an upper-case mnemonic, or empty if it is unknown.
- */
+    /** Returns the class for an upper-case mnemonic, or empty if it is unknown. */
     public static OptionalInt parse(String name) {
         Integer number = BY_NAME.get(name);
         return number == null ? OptionalInt.empty() : OptionalInt.of(number);

@@ -35,24 +35,20 @@ public final class RecordType {
     /** The Internet class. */
     public static final int CLASS_IN = 1;
 
-    /**
- * The CHAOS class, used for server information such as {@code version.bind}.
- */
+    /** The CHAOS class, used for server information such as {@code version.bind}. */
     public static final int CLASS_CHAOS = 3;
 
     private RecordType() {}
 
-    /**
- * Returns the type for a case-insensitive mnemonic, or empty if it is unknown.
- */
+    /** Returns the type for a case-insensitive mnemonic, or empty if it is unknown. */
     public static OptionalInt parse(String name) {
         int type = Type.value(name);
         return type < 0 ? OptionalInt.empty() : OptionalInt.of(type);
     }
 
     /**
- * Returns the mnemonic, such as {@code AAAA}, or the generic form, such as {@code TYPE65280}.
- */
+     * Returns the mnemonic, such as {@code AAAA}, or the generic form, such as {@code TYPE65280}.
+     */
     public static String name(int type) {
         return Type.string(type);
     }

@@ -8,8 +8,10 @@ import java.util.function.UnaryOperator;
 
 /**
  * A DNS response before it is encoded. Immutable.
+ *
  * @param code a {@link ResponseCode}
- * @param flags the bits defined in {@link HeaderFlags}; RD and CD are copied from the query unless {@link #with(int, boolean)} overrides them
+ * @param flags the bits defined in {@link HeaderFlags}; RD and CD are copied from the query unless
+ *     {@link #with(int, boolean)} overrides them
  * @param audience the clients that may receive this reply
  * @param options the EDNS options, sent only if the query used EDNS
  * @param source the name of the plugin that created the reply, for metrics and logs
@@ -27,9 +29,7 @@ public record Reply(
         String source,
         String error,
         Optional<MessageSigner> signer) {
-    /**
- * Creates a reply without a TSIG signature.
- */
+    /** Creates a reply without a TSIG signature. */
     public Reply(
             int code,
             int flags,
@@ -53,23 +53,15 @@ public record Reply(
                 Optional.empty());
     }
 
-    /**
- * The clients that may receive a reply, which determines whether it can be cached.
- */
+    /** The clients that may receive a reply, which determines whether it can be cached. */
     public static final class Audience {
-        /**
- * Valid for every client that sends the same query.
- */
+        /** Valid for every client that sends the same query. */
         public static final Audience ALL_CLIENTS = new Audience(Optional.empty());
 
-        /**
- * No response is sent.
- */
+        /** No response is sent. */
         public static final Audience NONE = new Audience(Optional.empty());
 
-        /**
- * Valid only for the requesting client. The record order is significant.
- */
+        /** Valid only for the requesting client. The record order is significant. */
         private static final Audience THIS_CLIENT = new Audience(Optional.empty());
 
         private final Optional<ClientScope> scope;
@@ -79,27 +71,24 @@ public record Reply(
         }
 
         /**
- * Returns the clients that may share a client-specific reply, or empty if they are unknown.
- */
+         * Returns the clients that may share a client-specific reply, or empty if they are unknown.
+         */
         public Optional<ClientScope> scope() {
             return scope;
         }
     }
 
-    /**
- * The set of clients that may share a client-specific reply.
- */
+    /** The set of clients that may share a client-specific reply. */
     @FunctionalInterface
     public interface ClientScope {
         /**
- * Returns true if this client would now get the same reply to the same query. Must be fast and thread-safe.
- */
+         * Returns true if this client would now get the same reply to the same query. Must be fast
+         * and thread-safe.
+         */
         boolean includes(InetAddress client);
     }
 
-    /**
- * Returns a marker that makes the server drop the query without responding.
- */
+    /** Returns a marker that makes the server drop the query without responding. */
     public static Reply drop(String source) {
         return empty(ResponseCode.NOERROR, 0, source, "").with(Audience.NONE);
     }
@@ -111,9 +100,7 @@ public record Reply(
         options = List.copyOf(options);
     }
 
-    /**
- * Returns an authoritative answer.
- */
+    /** Returns an authoritative answer. */
     public static Reply answer(
             String source, List<ResourceRecord> answers, List<ResourceRecord> additional) {
         return empty(ResponseCode.NOERROR, HeaderFlags.AUTHORITATIVE, source, "")
@@ -121,30 +108,25 @@ public record Reply(
     }
 
     /**
- * Returns an authoritative NXDOMAIN or NODATA reply. The SOA record sets the negative caching TTL (RFC 2308).
- */
+     * Returns an authoritative NXDOMAIN or NODATA reply. The SOA record sets the negative caching
+     * TTL (RFC 2308).
+     */
     public static Reply negative(String source, int code, ResourceRecord soa) {
         return empty(code, HeaderFlags.AUTHORITATIVE, source, "")
                 .withSections(List.of(), List.of(soa), List.of());
     }
 
-    /**
- * Returns an error reply without records.
- */
+    /** Returns an error reply without records. */
     public static Reply failure(int code, String source, String error) {
         return empty(code, 0, source, error);
     }
 
-    /**
- * Returns an error reply with an Extended DNS Error.
- */
+    /** Returns an error reply with an Extended DNS Error. */
     public static Reply failure(int code, ExtendedError reason, String source, String error) {
         return failure(code, source, error).with(reason.option());
     }
 
-    /**
- * Returns a reply with the given flags and no records.
- */
+    /** Returns a reply with the given flags and no records. */
     public static Reply empty(int code, int flags, String source, String error) {
         return new Reply(
                 code,
@@ -175,17 +157,12 @@ public record Reply(
                 signer);
     }
 
-    /**
- * Returns a copy with a function applied to every record.
- */
+    /** Returns a copy with a function applied to every record. */
     public Reply mapRecords(UnaryOperator<ResourceRecord> mapper) {
-        return withSections(
-                map(answers, mapper), map(authority, mapper), map(additional, mapper));
+        return withSections(map(answers, mapper), map(authority, mapper), map(additional, mapper));
     }
 
-    /**
- * Returns this reply with all TTLs capped.
- */
+    /** Returns this reply with all TTLs capped. */
     public Reply withTtlAtMost(long seconds) {
         return hasTtlsAtMost(answers, seconds)
                         && hasTtlsAtMost(authority, seconds)
@@ -215,12 +192,19 @@ public record Reply(
         return mapped;
     }
 
-    /**
- * Returns a copy with the EDNS options replaced.
- */
+    /** Returns a copy with the EDNS options replaced. */
     public Reply withOptions(List<EdnsOption> newOptions) {
         return new Reply(
-                code, flags, audience, answers, authority, additional, newOptions, source, error, signer);
+                code,
+                flags,
+                audience,
+                answers,
+                authority,
+                additional,
+                newOptions,
+                source,
+                error,
+                signer);
     }
 
     public Reply withCode(int newCode) {
@@ -237,9 +221,7 @@ public record Reply(
                 signer);
     }
 
-    /**
- * Returns a copy with one flag set or cleared, regardless of the query.
- */
+    /** Returns a copy with one flag set or cleared, regardless of the query. */
     public Reply withFlag(int flag, boolean set) {
         return new Reply(
                 code,
@@ -254,24 +236,38 @@ public record Reply(
                 signer);
     }
 
-    /**
- * Returns a copy with an EDNS option added.
- */
+    /** Returns a copy with an EDNS option added. */
     public Reply with(EdnsOption option) {
         List<EdnsOption> extended = new ArrayList<>(options);
         extended.add(option);
         return new Reply(
-                code, flags, audience, answers, authority, additional, extended, source, error, signer);
+                code,
+                flags,
+                audience,
+                answers,
+                authority,
+                additional,
+                extended,
+                source,
+                error,
+                signer);
     }
 
     private Reply with(Audience newAudience) {
         return new Reply(
-                code, flags, newAudience, answers, authority, additional, options, source, error, signer);
+                code,
+                flags,
+                newAudience,
+                answers,
+                authority,
+                additional,
+                options,
+                source,
+                error,
+                signer);
     }
 
-    /**
- * Returns a copy that is signed after encoding.
- */
+    /** Returns a copy that is signed after encoding. */
     public Reply with(MessageSigner newSigner) {
         return new Reply(
                 code,
@@ -286,16 +282,12 @@ public record Reply(
                 Optional.of(newSigner));
     }
 
-    /**
- * Returns a client-specific copy that may be reused for the clients in {@code scope}.
- */
+    /** Returns a client-specific copy that may be reused for the clients in {@code scope}. */
     public Reply forClients(ClientScope scope) {
         return with(new Audience(Optional.of(scope)));
     }
 
-    /**
- * Returns a copy that must not be reordered or reused for other clients.
- */
+    /** Returns a copy that must not be reordered or reused for other clients. */
     public Reply forThisClientOnly() {
         return with(Audience.THIS_CLIENT);
     }
@@ -304,23 +296,17 @@ public record Reply(
         return (flags & HeaderFlags.AUTHORITATIVE) != 0;
     }
 
-    /**
- * Returns true if TC is already set before encoding, for example by an upstream.
- */
+    /** Returns true if TC is already set before encoding, for example by an upstream. */
     public boolean truncated() {
         return (flags & HeaderFlags.TRUNCATED) != 0;
     }
 
-    /**
- * Returns true unless the reply is valid for all clients.
- */
+    /** Returns true unless the reply is valid for all clients. */
     public boolean isClientSpecific() {
         return audience != Audience.ALL_CLIENTS;
     }
 
-    /**
- * Returns the records of the answer, authority and additional sections.
- */
+    /** Returns the records of the answer, authority and additional sections. */
     public List<ResourceRecord> allRecords() {
         List<ResourceRecord> records =
                 new ArrayList<>(answers.size() + authority.size() + additional.size());

@@ -3,12 +3,12 @@ package dev.portolan.dns.wire;
 import java.util.List;
 
 /**
- * The encoder for responses, with name compression (RFC 1035 §4.1.4) and truncation. If a record does not fit, it and all later records are omitted and TC is set. Not thread-safe; each call overwrites the same buffer.
+ * The encoder for responses, with name compression (RFC 1035 §4.1.4) and truncation. If a record
+ * does not fit, it and all later records are omitted and TC is set. Not thread-safe; each call
+ * overwrites the same buffer.
  */
 public final class ReplyEncoder {
-    /**
- * The maximum size of a message over TCP.
- */
+    /** The maximum size of a message over TCP. */
     public static final int MAX_MESSAGE_BYTES = 65_535;
 
     private static final int OPT_LENGTH = 11;
@@ -25,30 +25,27 @@ public final class ReplyEncoder {
     private int position;
     private int limit;
 
-    /**
- * The owner of most records, which can be compressed without a table lookup.
- */
+    /** The owner of most records, which can be compressed without a table lookup. */
     private DomainName queryName = DomainName.ROOT;
 
-    /**
- * Returns the buffer that holds the last encoded message.
- */
+    /** Returns the buffer that holds the last encoded message. */
     public byte[] buffer() {
         return buffer;
     }
 
     /**
- * Encodes a reply.
- * @param maxSize the size limit in bytes, at least 512
- * @return the length of the message
- */
+     * Encodes a reply.
+     *
+     * @param maxSize the size limit in bytes, at least 512
+     * @return the length of the message
+     */
     public int encode(Query query, Reply reply, int maxSize) {
         return encode(query, reply, maxSize, true);
     }
 
     /**
- * Encodes a reply, but does not set TC if only additional records are omitted (RFC 2181 §9).
- */
+     * Encodes a reply, but does not set TC if only additional records are omitted (RFC 2181 §9).
+     */
     public int encodeWithOptionalAdditional(Query query, Reply reply, int maxSize) {
         return encode(query, reply, maxSize, false);
     }
@@ -75,10 +72,12 @@ public final class ReplyEncoder {
     }
 
     /**
- * Encodes one message of a zone transfer, with as many answer records as fit (RFC 5936 §2.2). {@link #answerCount} returns their number.
- * @param first the index of the first unsent record
- * @return the length of the message
- */
+     * Encodes one message of a zone transfer, with as many answer records as fit (RFC 5936 §2.2).
+     * {@link #answerCount} returns their number.
+     *
+     * @param first the index of the first unsent record
+     * @return the length of the message
+     */
     public int encodeTransferPart(Query query, Reply reply, int first) {
         putHeader(query, reply, MAX_MESSAGE_BYTES);
         setShort(6, putRecords(reply.answers().subList(first, reply.answers().size())));
@@ -89,16 +88,12 @@ public final class ReplyEncoder {
         return finish(reply);
     }
 
-    /**
- * Returns the ANCOUNT of the last encoded message.
- */
+    /** Returns the ANCOUNT of the last encoded message. */
     public int answerCount() {
         return (buffer[6] & 0xff) << 8 | (buffer[7] & 0xff);
     }
 
-    /**
- * Writes the header and the question, and returns the flags.
- */
+    /** Writes the header and the question, and returns the flags. */
     private int putHeader(Query query, Reply reply, int maxSize) {
         int flags =
                 0x8000
@@ -122,9 +117,7 @@ public final class ReplyEncoder {
         return reply.signer().isPresent() ? reply.signer().get().append(buffer, length) : length;
     }
 
-    /**
- * Encodes a header-only error response to a malformed query, and returns its length.
- */
+    /** Encodes a header-only error response to a malformed query, and returns its length. */
     public int encodeHeader(QueryDecoder.Result.Invalid invalid) {
         begin(
                 invalid.id(),
@@ -190,7 +183,8 @@ public final class ReplyEncoder {
         setShort(lengthOffset, position - lengthOffset - 2);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Only a fast path: the table lookup finds equal names too.
+    @SuppressWarnings(
+            "ReferenceEquality") // Only a fast path: the table lookup finds equal names too.
     private void putOwner(DomainName owner) {
         if (owner == queryName && !owner.isRoot()) {
             putShort(0xc000 | QUESTION_OFFSET);
@@ -199,9 +193,7 @@ public final class ReplyEncoder {
         }
     }
 
-    /**
- * Writes RDATA. Names in it may be compressed only for the types of RFC 1035 (RFC 3597 §4).
- */
+    /** Writes RDATA. Names in it may be compressed only for the types of RFC 1035 (RFC 3597 §4). */
     private void putRdata(int type, byte[] data) {
         int from = 0;
         switch (type) {
@@ -247,9 +239,12 @@ public final class ReplyEncoder {
     }
 
     /**
- * Returns the compression table slot that holds this suffix, or a free slot. The table is at most half full.
- * @param start the offset of the name being written; its own suffixes are incomplete and are skipped
- */
+     * Returns the compression table slot that holds this suffix, or a free slot. The table is at
+     * most half full.
+     *
+     * @param start the offset of the name being written; its own suffixes are incomplete and are
+     *     skipped
+     */
     private int slot(byte[] name, int label, int start) {
         int hash = 17;
         for (int i = label; name[i] != 0; ) {
@@ -265,9 +260,7 @@ public final class ReplyEncoder {
         return slot;
     }
 
-    /**
- * Compares case-sensitively, because compression must preserve the case of each name.
- */
+    /** Compares case-sensitively, because compression must preserve the case of each name. */
     private boolean sameName(byte[] name, int label, int offset) {
         int nameIndex = label;
         int bufferIndex = offset;

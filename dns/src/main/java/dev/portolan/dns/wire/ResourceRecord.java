@@ -11,13 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * A DNS resource record, with its RDATA in uncompressed wire format. Immutable.
- */
+/** A DNS resource record, with its RDATA in uncompressed wire format. Immutable. */
 public final class ResourceRecord {
-    /**
- * The heap overhead of a record, its owner name and their three arrays.
- */
+    /** The heap overhead of a record, its owner name and their three arrays. */
     private static final int OBJECT_BYTES = 112;
 
     private final DomainName owner;
@@ -34,24 +30,18 @@ public final class ResourceRecord {
         this.data = data;
     }
 
-    /**
- * Creates an A or AAAA record, depending on the length of the address.
- */
+    /** Creates an A or AAAA record, depending on the length of the address. */
     public static ResourceRecord address(DomainName owner, long ttl, byte[] address) {
         int type = address.length == 4 ? RecordType.A : RecordType.AAAA;
         return new ResourceRecord(owner, type, RecordType.CLASS_IN, ttl, address.clone());
     }
 
-    /**
- * Creates a record whose RDATA is one name: NS, CNAME or PTR.
- */
+    /** Creates a record whose RDATA is one name: NS, CNAME or PTR. */
     public static ResourceRecord name(DomainName owner, int type, long ttl, DomainName target) {
         return new ResourceRecord(owner, type, RecordType.CLASS_IN, ttl, target.toWire());
     }
 
-    /**
- * Creates an SRV record (RFC 2782).
- */
+    /** Creates an SRV record (RFC 2782). */
     public static ResourceRecord srv(
             DomainName owner, long ttl, int priority, int weight, int port, DomainName target) {
         byte[] data =
@@ -64,9 +54,7 @@ public final class ResourceRecord {
         return new ResourceRecord(owner, RecordType.SRV, RecordType.CLASS_IN, ttl, data);
     }
 
-    /**
- * Creates a TXT record with one string of at most 255 bytes.
- */
+    /** Creates a TXT record with one string of at most 255 bytes. */
     public static ResourceRecord txt(DomainName owner, long ttl, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > 255) {
@@ -78,10 +66,11 @@ public final class ResourceRecord {
     }
 
     /**
- * Creates an SOA record with CoreDNS's refresh, retry and expire values.
- * @param serial the serial, taken modulo 2^32
- * @param minimum the negative caching TTL in seconds
- */
+     * Creates an SOA record with CoreDNS's refresh, retry and expire values.
+     *
+     * @param serial the serial, taken modulo 2^32
+     * @param minimum the negative caching TTL in seconds
+     */
     public static ResourceRecord soa(
             DomainName owner,
             long ttl,
@@ -102,9 +91,7 @@ public final class ResourceRecord {
         return new ResourceRecord(owner, RecordType.SOA, RecordType.CLASS_IN, ttl, data);
     }
 
-    /**
- * Converts a dnsjava record.
- */
+    /** Converts a dnsjava record. */
     public static ResourceRecord of(Record record) {
         Name name = record.getName();
         byte[] wire = record.toWire(Section.ANSWER);
@@ -147,8 +134,9 @@ public final class ResourceRecord {
     }
 
     /**
- * Returns the name in the RDATA, such as a CNAME, SRV or MX target, or the primary server of an SOA. Returns empty for types without one.
- */
+     * Returns the name in the RDATA, such as a CNAME, SRV or MX target, or the primary server of an
+     * SOA. Returns empty for types without one.
+     */
     public Optional<DomainName> target() {
         int from = targetOffset();
         return from < 0
@@ -156,9 +144,7 @@ public final class ResourceRecord {
                 : Optional.of(DomainName.ofWire(Arrays.copyOfRange(data, from, endOfName(from))));
     }
 
-    /**
- * Returns a copy with another target, or this record if its type has no target.
- */
+    /** Returns a copy with another target, or this record if its type has no target. */
     public ResourceRecord withTarget(DomainName target) {
         int from = targetOffset();
         if (from < 0) {
@@ -203,16 +189,12 @@ public final class ResourceRecord {
         return position + 1;
     }
 
-    /**
- * Returns a copy of the RDATA, which for A and AAAA is the address.
- */
+    /** Returns a copy of the RDATA, which for A and AAAA is the address. */
     public byte[] dataCopy() {
         return data.clone();
     }
 
-    /**
- * Returns the RDATA length in bytes.
- */
+    /** Returns the RDATA length in bytes. */
     public int dataLength() {
         return data.length;
     }
@@ -222,9 +204,7 @@ public final class ResourceRecord {
         return OBJECT_BYTES + 2 * owner.length() + data.length;
     }
 
-    /**
- * Converts to a dnsjava record. Not for hot paths.
- */
+    /** Converts to a dnsjava record. Not for hot paths. */
     public Record toRecord() {
         try {
             return Record.newRecord(new Name(owner.toWire()), type, recordClass, ttl, data);
@@ -233,9 +213,7 @@ public final class ResourceRecord {
         }
     }
 
-    /**
- * Compares all fields, including the TTL. Ignores the case of the owner name.
- */
+    /** Compares all fields, including the TTL. Ignores the case of the owner name. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ResourceRecord record
@@ -251,9 +229,7 @@ public final class ResourceRecord {
         return 31 * (31 * owner.hashCode() + type) + Arrays.hashCode(data);
     }
 
-    /**
- * Returns the record in zone file syntax.
- */
+    /** Returns the record in zone file syntax. */
     @Override
     public String toString() {
         try {

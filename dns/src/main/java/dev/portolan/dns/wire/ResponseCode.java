@@ -3,9 +3,7 @@ package dev.portolan.dns.wire;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/**
- * The DNS response codes (RFC 6895) and their mnemonics.
- */
+/** The DNS response codes (RFC 6895) and their mnemonics. */
 public final class ResponseCode {
     public static final int NOERROR = 0;
     public static final int FORMERR = 1;
@@ -42,17 +40,16 @@ public final class ResponseCode {
 
     private ResponseCode() {}
 
-    /**
- * Returns the code for an upper-case mnemonic, or empty if it is unknown.
- */
+    /** Returns the code for an upper-case mnemonic, or empty if it is unknown. */
     public static OptionalInt parse(String name) {
         Integer code = BY_NAME.get(name);
         return code == null ? OptionalInt.empty() : OptionalInt.of(code);
     }
 
     /**
- * Returns the mnemonic, such as {@code NXDOMAIN}, or a generic form, such as {@code RESERVED11}.
- */
+     * Returns the mnemonic, such as {@code NXDOMAIN}, or a generic form, such as {@code
+     * RESERVED11}.
+     */
     public static String name(int code) {
         return org.xbill.DNS.Rcode.string(code);
     }

@@ -10,9 +10,7 @@ public final class SignedMessage {
         this.bytes = bytes;
     }
 
-    /**
- * Returns a copy of the message.
- */
+    /** Returns a copy of the message. */
     public byte[] toWire() {
         return bytes.clone();
     }

@@ -17,9 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Denial of existence with NSEC3 records (RFC 5155 §7.2).
- */
+/** Denial of existence with NSEC3 records (RFC 5155 §7.2). */
 final class Nsec3Proofs implements DenialProofs {
     private static final int SHA1 = 1;
 
@@ -35,13 +33,15 @@ final class Nsec3Proofs implements DenialProofs {
     private final NavigableMap<String, RecordSet> chain = new TreeMap<>();
 
     /**
- * The NSEC3 hash parameters.
- * @param iterations the number of additional hash iterations
- */
+     * The NSEC3 hash parameters.
+     *
+     * @param iterations the number of additional hash iterations
+     */
     private record Parameters(int iterations, ByteBuffer salt) {
         /**
- * Parses the fields that NSEC3 and NSEC3PARAM share. Returns empty unless the algorithm is SHA-1, the only one defined.
- */
+         * Parses the fields that NSEC3 and NSEC3PARAM share. Returns empty unless the algorithm is
+         * SHA-1, the only one defined.
+         */
         static Optional<Parameters> of(ResourceRecord record) {
             byte[] data = record.dataCopy();
             return data[0] != SHA1
@@ -64,11 +64,12 @@ final class Nsec3Proofs implements DenialProofs {
     }
 
     /**
- * Indexes the NSEC3 chain of a zone.
- * @param records the NSEC3 records
- * @param parameters the NSEC3PARAM records; the first with a matching chain is used
- * @throws ZoneException if there is no such chain
- */
+     * Indexes the NSEC3 chain of a zone.
+     *
+     * @param records the NSEC3 records
+     * @param parameters the NSEC3PARAM records; the first with a matching chain is used
+     * @throws ZoneException if there is no such chain
+     */
     static DenialProofs of(Collection<RecordSet> records, List<ResourceRecord> parameters)
             throws ZoneException {
         for (ResourceRecord record : parameters) {
@@ -88,7 +89,8 @@ final class Nsec3Proofs implements DenialProofs {
                 }
             }
         }
-        throw new ZoneException("the zone has NSEC3 records, but none matches an NSEC3PARAM record");
+        throw new ZoneException(
+                "the zone has NSEC3 records, but none matches an NSEC3PARAM record");
     }
 
     @Override
@@ -99,13 +101,15 @@ final class Nsec3Proofs implements DenialProofs {
     }
 
     /**
- * With opt-out, an unsigned delegation has no NSEC3 record, so the closest provable encloser proof is used.
- */
+     * With opt-out, an unsigned delegation has no NSEC3 record, so the closest provable encloser
+     * proof is used.
+     */
     @Override
     public List<RecordSet> noData(ZoneNode node) {
         return matching(node.name())
                 .map(List::of)
-                .orElseGet(() -> List.copyOf(closestEncloserProof(node.name(), node.name().parent())));
+                .orElseGet(
+                        () -> List.copyOf(closestEncloserProof(node.name(), node.name().parent())));
     }
 
     @Override
@@ -121,9 +125,12 @@ final class Nsec3Proofs implements DenialProofs {
     }
 
     /**
- * Proves that an ancestor of {@code name} exists and that the next closer name does not (RFC 5155 §7.2.1).
- * @param encloser the closest encloser; if opt-out left it without a record, the search continues upward
- */
+     * Proves that an ancestor of {@code name} exists and that the next closer name does not (RFC
+     * 5155 §7.2.1).
+     *
+     * @param encloser the closest encloser; if opt-out left it without a record, the search
+     *     continues upward
+     */
     private Set<RecordSet> closestEncloserProof(DomainName name, DomainName encloser) {
         DomainName provable = encloser;
         Optional<RecordSet> match = matching(provable);
@@ -150,8 +157,9 @@ final class Nsec3Proofs implements DenialProofs {
     }
 
     /**
- * Returns the record that covers the name's hash. The chain wraps around from the last hash to the first.
- */
+     * Returns the record that covers the name's hash. The chain wraps around from the last hash to
+     * the first.
+     */
     private RecordSet covering(DomainName name) {
         Map.Entry<String, RecordSet> predecessor = chain.floorEntry(hash(name));
         return predecessor == null ? chain.lastEntry().getValue() : predecessor.getValue();

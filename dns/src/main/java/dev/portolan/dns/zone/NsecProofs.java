@@ -9,9 +9,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Denial of existence with NSEC records (RFC 4035 §3.1.3).
- */
+/** Denial of existence with NSEC records (RFC 4035 §3.1.3). */
 final class NsecProofs implements DenialProofs {
     private final NavigableMap<String, RecordSet> chain = new TreeMap<>();
 
@@ -29,9 +27,7 @@ final class NsecProofs implements DenialProofs {
         return union(covering(name), covering(DomainName.below(encloser.name(), "*")));
     }
 
-    /**
- * An empty non-terminal has no NSEC record, so the covering record is its proof.
- */
+    /** An empty non-terminal has no NSEC record, so the covering record is its proof. */
     @Override
     public List<RecordSet> noData(ZoneNode node) {
         return covering(node.name());
@@ -47,15 +43,15 @@ final class NsecProofs implements DenialProofs {
         return covering(name);
     }
 
-    /**
- * Returns the NSEC record of the name, or else that of its canonical predecessor.
- */
+    /** Returns the NSEC record of the name, or else that of its canonical predecessor. */
     private List<RecordSet> covering(DomainName name) {
         Map.Entry<String, RecordSet> predecessor = chain.floorEntry(CanonicalOrder.sortKey(name));
         return predecessor == null ? List.of() : List.of(predecessor.getValue());
     }
 
     private static List<RecordSet> union(List<RecordSet> first, List<RecordSet> second) {
-        return first.equals(second) ? first : Stream.concat(first.stream(), second.stream()).toList();
+        return first.equals(second)
+                ? first
+                : Stream.concat(first.stream(), second.stream()).toList();
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 
 /**
  * An RRset: all records with the same owner and type.
+ *
  * @param signatures the RRSIG records that cover it; empty in an unsigned zone
  * @param targets the distinct target names in the RDATA
  */
@@ -21,9 +22,7 @@ record RecordSet(
         targets = List.copyOf(targets);
     }
 
-    /**
- * Returns a copy with the TTLs of all records and signatures capped.
- */
+    /** Returns a copy with the TTLs of all records and signatures capped. */
     RecordSet withTtlAtMost(long seconds) {
         return new RecordSet(
                 type, withTtlAtMost(records, seconds), withTtlAtMost(signatures, seconds), targets);

@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * An authoritative zone in memory. Immutable; each version is a new object.
- */
+/** An authoritative zone in memory. Immutable; each version is a new object. */
 public final class Zone {
     private static final int SOA_FIXED_BYTES = 20;
 
@@ -32,14 +30,16 @@ public final class Zone {
     private final ZoneHistory history;
 
     /**
- * The numeric fields of an SOA record, with times in seconds (RFC 1035 §3.3.13).
- * @param serial the zone version, from 0 to 2^32 - 1
- * @param minimum the negative caching TTL
- */
+     * The numeric fields of an SOA record, with times in seconds (RFC 1035 §3.3.13).
+     *
+     * @param serial the zone version, from 0 to 2^32 - 1
+     * @param minimum the negative caching TTL
+     */
     public record Timers(long serial, long refresh, long retry, long expire, long minimum) {
         public static Timers of(ResourceRecord soa) {
             byte[] data = soa.dataCopy();
-            ByteBuffer numbers = ByteBuffer.wrap(data, data.length - SOA_FIXED_BYTES, SOA_FIXED_BYTES);
+            ByteBuffer numbers =
+                    ByteBuffer.wrap(data, data.length - SOA_FIXED_BYTES, SOA_FIXED_BYTES);
             return new Timers(
                     Integer.toUnsignedLong(numbers.getInt()),
                     Integer.toUnsignedLong(numbers.getInt()),
@@ -48,16 +48,12 @@ public final class Zone {
                     Integer.toUnsignedLong(numbers.getInt()));
         }
 
-        /**
- * Returns true if this serial is greater in serial number arithmetic (RFC 1982).
- */
+        /** Returns true if this serial is greater in serial number arithmetic (RFC 1982). */
         public boolean isNewerThan(long otherSerial) {
             return (int) (serial - otherSerial) > 0;
         }
 
-        /**
- * Returns true if this serial is smaller in serial number arithmetic (RFC 1982).
- */
+        /** Returns true if this serial is smaller in serial number arithmetic (RFC 1982). */
         public boolean isOlderThan(long otherSerial) {
             return (int) (otherSerial - serial) > 0;
         }
@@ -89,17 +85,20 @@ public final class Zone {
     }
 
     /**
- * Builds a zone.
- * @param records the records in any order; any outside {@code origin} are ignored, except for the SOA
- * @throws ZoneException if the SOA is missing or the NSEC3 chain is unusable
- */
+     * Builds a zone.
+     *
+     * @param records the records in any order; any outside {@code origin} are ignored, except for
+     *     the SOA
+     * @throws ZoneException if the SOA is missing or the NSEC3 chain is unusable
+     */
     public static Zone of(DomainName origin, List<ResourceRecord> records) throws ZoneException {
         return new ZoneBuilder(origin).build(records);
     }
 
     /**
- * Returns a copy whose IXFR history continues that of the previous version. The history is empty if the serial did not increase.
- */
+     * Returns a copy whose IXFR history continues that of the previous version. The history is
+     * empty if the serial did not increase.
+     */
     public Zone withHistoryFrom(Zone previous) {
         return with(
                 timers.isNewerThan(previous.timers.serial())
@@ -112,16 +111,22 @@ public final class Zone {
     }
 
     /**
- * Returns the version that results from applying the changes in order.
- * @throws ZoneException if they are not based on this version
- */
+     * Returns the version that results from applying the changes in order.
+     *
+     * @throws ZoneException if they are not based on this version
+     */
     public Zone with(List<ZoneChange> changes) throws ZoneException {
         Set<ResourceRecord> changed = new HashSet<>(withoutSoa());
         ResourceRecord latestSoa = soa();
         for (ZoneChange change : changes) {
             long serial = Timers.of(change.oldSoa()).serial();
             if (serial != Timers.of(latestSoa).serial()) {
-                throw new ZoneException("cannot apply a change based on version " + serial + " of " + origin + ": the zone has another serial");
+                throw new ZoneException(
+                        "cannot apply a change based on version "
+                                + serial
+                                + " of "
+                                + origin
+                                + ": the zone has another serial");
             }
             change.applyTo(changed);
             latestSoa = change.newSoa();
@@ -133,23 +138,23 @@ public final class Zone {
     }
 
     /**
- * Returns the IXFR records that update a secondary from {@code serial} (RFC 1995 §4), or empty if that version is not in the history.
- */
+     * Returns the IXFR records that update a secondary from {@code serial} (RFC 1995 §4), or empty
+     * if that version is not in the history.
+     */
     public Optional<List<ResourceRecord>> changesSince(long serial) {
         return history.since(serial);
     }
 
-    /**
- * Looks up a name with the rules of CoreDNS.
- */
+    /** Looks up a name with the rules of CoreDNS. */
     public ZoneAnswer lookup(DomainName name, int type, boolean dnssec) {
         return lookup(name, type, dnssec, AnswerRules.COREDNS);
     }
 
     /**
- * Looks up a name, which must be within the zone.
- * @param dnssec true to include signatures and denial proofs
- */
+     * Looks up a name, which must be within the zone.
+     *
+     * @param dnssec true to include signatures and denial proofs
+     */
     public ZoneAnswer lookup(DomainName name, int type, boolean dnssec, AnswerRules rules) {
         if (!name.isWithin(origin)) {
             throw new IllegalArgumentException(name + " is not within " + origin);
@@ -169,16 +174,12 @@ public final class Zone {
         return soa.records().getFirst();
     }
 
-    /**
- * Returns the number of records.
- */
+    /** Returns the number of records. */
     public int size() {
         return records.size();
     }
 
-    /**
- * Returns all records, with the SOA first and last (RFC 5936 §2.2).
- */
+    /** Returns all records, with the SOA first and last (RFC 5936 §2.2). */
     public List<ResourceRecord> axfrRecords() {
         List<ResourceRecord> result = new ArrayList<>(records.size() + 1);
         result.add(soa());
@@ -195,9 +196,7 @@ public final class Zone {
         return nodes.get(name);
     }
 
-    /**
- * Returns the nearest existing ancestor of a nonexistent name (RFC 4592 §3.3.1).
- */
+    /** Returns the nearest existing ancestor of a nonexistent name (RFC 4592 §3.3.1). */
     ZoneNode closestEncloser(DomainName missing) {
         for (DomainName name = missing.parent(); !name.equals(origin); name = name.parent()) {
             ZoneNode node = nodes.get(name);
@@ -217,15 +216,16 @@ public final class Zone {
     }
 
     /**
- * Returns the SOA for negative responses, with its TTL capped at the SOA minimum (RFC 2308 §3).
- */
+     * Returns the SOA for negative responses, with its TTL capped at the SOA minimum (RFC 2308 §3).
+     */
     RecordSet negativeSoa() {
         return negativeSoa;
     }
 
     /**
- * Returns true if the zone has only its apex SOA and NS records. CoreDNS then returns NXDOMAIN for other types at the apex.
- */
+     * Returns true if the zone has only its apex SOA and NS records. CoreDNS then returns NXDOMAIN
+     * for other types at the apex.
+     */
     boolean hasOnlySoaAndNs() {
         return hasOnlySoaAndNs;
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * The result of a zone lookup.
+ *
  * @param code a {@link dev.portolan.dns.wire.ResponseCode}
  * @param authoritative false for a referral or a failure
  * @param externalTarget the target of the last CNAME in {@code answers}, if it is outside the zone

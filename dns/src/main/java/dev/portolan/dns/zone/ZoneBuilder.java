@@ -13,9 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * A single-use builder that groups records into RRsets and links the nodes of a {@link Zone}.
- */
+/** A single-use builder that groups records into RRsets and links the nodes of a {@link Zone}. */
 final class ZoneBuilder {
     private final DomainName origin;
     private final Map<DomainName, Map<Integer, RecordSetBuilder>> setsByName = new HashMap<>();
@@ -27,9 +25,7 @@ final class ZoneBuilder {
         this.origin = origin;
     }
 
-    /**
- * The records and signatures collected for one {@link RecordSet}.
- */
+    /** The records and signatures collected for one {@link RecordSet}. */
     private static final class RecordSetBuilder {
         private final List<ResourceRecord> records = new ArrayList<>(2);
         private final List<ResourceRecord> signatures = new ArrayList<>(0);
@@ -57,7 +53,14 @@ final class ZoneBuilder {
         if (apex == null || soaSet == null) {
             throw new ZoneException("no SOA record for " + origin);
         }
-        return new Zone(origin, zoneRecords, nodes, apex, soaSet, buildProofs(nodes, apex), ZoneHistory.NONE);
+        return new Zone(
+                origin,
+                zoneRecords,
+                nodes,
+                apex,
+                soaSet,
+                buildProofs(nodes, apex),
+                ZoneHistory.NONE);
     }
 
     private void add(ResourceRecord record) {
@@ -91,28 +94,26 @@ final class ZoneBuilder {
     }
 
     /**
- * Returns the builder for an NSEC3 owner. These names are stored separately because they cannot be queried (RFC 5155 §7.2.8).
- */
+     * Returns the builder for an NSEC3 owner. These names are stored separately because they cannot
+     * be queried (RFC 5155 §7.2.8).
+     */
     private RecordSetBuilder nsec3BuilderFor(DomainName owner) {
         return nsec3ByOwner.computeIfAbsent(owner, missing -> new RecordSetBuilder());
     }
 
-/**
- * Returns the builder for an RRset, and adds missing ancestors as empty non-terminals.
- */
+    /** Returns the builder for an RRset, and adds missing ancestors as empty non-terminals. */
     private RecordSetBuilder builderFor(DomainName name, int type) {
         for (DomainName parent = name;
                 !parent.equals(origin) && !setsByName.containsKey(parent);
                 parent = parent.parent()) {
             setsByName.put(parent, new HashMap<>());
         }
-        return setsByName.computeIfAbsent(name, missing -> new HashMap<>())
+        return setsByName
+                .computeIfAbsent(name, missing -> new HashMap<>())
                 .computeIfAbsent(type, missing -> new RecordSetBuilder());
     }
 
-    /**
- * Builds a node, omitting signatures that cover no records.
- */
+    /** Builds a node, omitting signatures that cover no records. */
     private static ZoneNode buildNode(DomainName name, Map<Integer, RecordSetBuilder> sets) {
         return new ZoneNode(
                 name,
@@ -122,9 +123,7 @@ final class ZoneBuilder {
                         .toList());
     }
 
-    /**
- * Links parents before children, so that each node can inherit its zone cut.
- */
+    /** Links parents before children, so that each node can inherit its zone cut. */
     private void link(Map<DomainName, ZoneNode> nodes) {
         List<ZoneNode> topDown = new ArrayList<>(nodes.values());
         topDown.sort(Comparator.comparingInt(node -> node.name().labelCount()));
@@ -141,7 +140,8 @@ final class ZoneBuilder {
         }
     }
 
-    private DenialProofs buildProofs(Map<DomainName, ZoneNode> nodes, ZoneNode apex) throws ZoneException {
+    private DenialProofs buildProofs(Map<DomainName, ZoneNode> nodes, ZoneNode apex)
+            throws ZoneException {
         List<RecordSet> nsec3Sets =
                 nsec3ByOwner.values().stream()
                         .filter(set -> !set.records.isEmpty())

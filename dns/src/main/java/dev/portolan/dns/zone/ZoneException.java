@@ -2,9 +2,7 @@ package dev.portolan.dns.zone;
 
 import java.io.IOException;
 
-/**
- * Thrown if records do not form a valid zone, or a change does not apply to it.
- */
+/** Thrown if records do not form a valid zone, or a change does not apply to it. */
 public final class ZoneException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -19,16 +19,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A reader for zone files (RFC 1035 §5). Supports {@code $ORIGIN}, {@code $TTL}, {@code $INCLUDE} and {@code $GENERATE}.
+ * A reader for zone files (RFC 1035 §5). Supports {@code $ORIGIN}, {@code $TTL}, {@code $INCLUDE}
+ * and {@code $GENERATE}.
  */
 public final class ZoneFile {
     private ZoneFile() {}
 
     /**
- * Reads a zone file.
- * @param origin the zone name, and the initial origin of relative names
- * @throws IOException if the file is unreadable or invalid; syntax errors include the file and line
- */
+     * Reads a zone file.
+     *
+     * @param origin the zone name, and the initial origin of relative names
+     * @throws IOException if the file is unreadable or invalid; syntax errors include the file and
+     *     line
+     */
     public static Zone read(Path file, DomainName origin) throws IOException {
         try (InputStream text = new BufferedInputStream(Files.newInputStream(file))) {
             var records = readRecords(new Master(file.toString(), new Name(origin.toWire())));
@@ -39,9 +42,7 @@ public final class ZoneFile {
         }
     }
 
-    /**
- * Returns the file's serial, reading only up to the SOA record.
- */
+    /** Returns the file's serial, reading only up to the SOA record. */
     public static long serial(Path file, DomainName origin) throws IOException {
         try (var master = new Master(file.toString(), new Name(origin.toWire()))) {
             for (Record next = master.nextRecord(); next != null; next = master.nextRecord()) {
@@ -53,9 +54,7 @@ public final class ZoneFile {
         }
     }
 
-    /**
- * Parses a zone from text in zone file syntax.
- */
+    /** Parses a zone from text in zone file syntax. */
     public static Zone parse(String text, DomainName origin) throws IOException {
         var input = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
         var records = readRecords(new Master(input, new Name(origin.toWire())));
@@ -64,9 +63,7 @@ public final class ZoneFile {
         return Zone.of(origin, records);
     }
 
-    /**
- * Rejects unclosed parentheses, which dnsjava silently closes at the end of the file.
- */
+    /** Rejects unclosed parentheses, which dnsjava silently closes at the end of the file. */
     private static void requireClosedParentheses(InputStream text) throws IOException {
         int line = 1;
         int depth = 0;

@@ -6,9 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The recent changes of a zone, oldest first, for answering IXFR queries. Immutable.
- */
+/** The recent changes of a zone, oldest first, for answering IXFR queries. Immutable. */
 record ZoneHistory(List<ZoneChange> changes) {
     static final ZoneHistory NONE = new ZoneHistory(List.of());
 
@@ -17,9 +15,10 @@ record ZoneHistory(List<ZoneChange> changes) {
     }
 
     /**
- * Returns a copy with a change added, and with the oldest changes dropped to fit the limit.
- * @param maxRecords the number of records above which a full transfer is smaller
- */
+     * Returns a copy with a change added, and with the oldest changes dropped to fit the limit.
+     *
+     * @param maxRecords the number of records above which a full transfer is smaller
+     */
     ZoneHistory append(ZoneChange change, int maxRecords) {
         int size = change.size();
         int first = changes.size();
@@ -35,8 +34,9 @@ record ZoneHistory(List<ZoneChange> changes) {
     }
 
     /**
- * Returns the IXFR records for all changes since a serial (RFC 1995 §4), or empty if it is not in the history.
- */
+     * Returns the IXFR records for all changes since a serial (RFC 1995 §4), or empty if it is not
+     * in the history.
+     */
     Optional<List<ResourceRecord>> since(long serial) {
         for (int i = 0; i < changes.size(); i++) {
             if (Zone.Timers.of(changes.get(i).oldSoa()).serial() == serial) {

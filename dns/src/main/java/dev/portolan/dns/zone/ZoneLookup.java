@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The authoritative lookup algorithm for one query (RFC 1034 §4.3.2, RFC 4592, RFC 6672, RFC 4035 §3.1). An existing name takes one hash lookup, and any other name up to one per label. Unless the rules are strict, it follows CoreDNS 1.14.7 where that differs from the RFCs.
+ * The authoritative lookup algorithm for one query (RFC 1034 §4.3.2, RFC 4592, RFC 6672, RFC 4035
+ * §3.1). An existing name takes one hash lookup, and any other name up to one per label. Unless the
+ * rules are strict, it follows CoreDNS 1.14.7 where that differs from the RFCs.
  */
 final class ZoneLookup {
-    /**
- * The limit on CNAME and DNAME records to follow. A longer chain counts as a loop.
- */
+    /** The limit on CNAME and DNAME records to follow. A longer chain counts as a loop. */
     private static final int MAX_ALIASES = 8;
 
     private final Zone zone;
@@ -39,9 +39,7 @@ final class ZoneLookup {
         this.proofs = dnssec ? zone.proofs() : DenialProofs.NONE;
     }
 
-    /**
- * The result of looking up one name: a final answer, or an alias to follow.
- */
+    /** The result of looking up one name: a final answer, or an alias to follow. */
     private sealed interface Step {
         record Done(ZoneAnswer answer) implements Step {}
 
@@ -78,7 +76,11 @@ final class ZoneLookup {
             return new Step.Done(referral(zoneCut));
         }
         ZoneNode node = exact != null ? exact : encloser.wildcard();
-        boolean treatAsMissing = node == zone.apex() && zone.hasOnlySoaAndNs() && node.recordSet(type) == null && !strict;
+        boolean treatAsMissing =
+                node == zone.apex()
+                        && zone.hasOnlySoaAndNs()
+                        && node.recordSet(type) == null
+                        && !strict;
         if (node == null || treatAsMissing) {
             return new Step.Done(nameError(name, encloser));
         }
@@ -98,13 +100,15 @@ final class ZoneLookup {
     }
 
     /**
- * Returns the RRset of the query type. In strict mode, an ANY query gets a single RRset (RFC 8482 §4.1).
- */
+     * Returns the RRset of the query type. In strict mode, an ANY query gets a single RRset (RFC
+     * 8482 §4.1).
+     */
     private @Nullable RecordSet matchingSet(ZoneNode node) {
         return strict && type == RecordType.ANY ? node.anyRecordSet() : node.recordSet(type);
     }
 
-    private ZoneAnswer positiveAnswer(DomainName name, ZoneNode encloser, ZoneNode node, RecordSet set) {
+    private ZoneAnswer positiveAnswer(
+            DomainName name, ZoneNode encloser, ZoneNode node, RecordSet set) {
         boolean isWildcard = node != encloser;
         putAnswer(name, isWildcard, set);
         if (node != zone.apex() || type != RecordType.NS) {
@@ -117,9 +121,7 @@ final class ZoneLookup {
         return answer(ResponseCode.NOERROR, Optional.empty());
     }
 
-    /**
- * Adds the DNAME and a synthesized CNAME. Only the DNAME is signed (RFC 6672 §5.3.1).
- */
+    /** Adds the DNAME and a synthesized CNAME. Only the DNAME is signed (RFC 6672 §5.3.1). */
     private Step followDname(DomainName name, ZoneNode owner) {
         RecordSet dname = owner.recordSet(RecordType.DNAME);
         Optional<DomainName> target =
@@ -164,9 +166,10 @@ final class ZoneLookup {
     }
 
     /**
- * Builds a NODATA answer.
- * @param encloser the same as {@code node}, unless a wildcard matched
- */
+     * Builds a NODATA answer.
+     *
+     * @param encloser the same as {@code node}, unless a wildcard matched
+     */
     private ZoneAnswer noData(DomainName name, ZoneNode encloser, ZoneNode node) {
         if (followedAlias && type != RecordType.NS && !strict) {
             putNameServers();
@@ -214,8 +217,9 @@ final class ZoneLookup {
     }
 
     /**
- * Adds an RRset to the answer section. Records for the query name take its letter case; alias targets keep the case of the zone.
- */
+     * Adds an RRset to the answer section. Records for the query name take its letter case; alias
+     * targets keep the case of the zone.
+     */
     private void putAnswer(DomainName name, boolean isWildcard, RecordSet set) {
         boolean useQueryName =
                 isWildcard || (!followedAlias && set.records().getFirst().owner().equals(name));
@@ -238,8 +242,8 @@ final class ZoneLookup {
     }
 
     /**
- * Adds the in-zone addresses of NS, MX, SRV, SVCB and HTTPS targets to the additional section.
- */
+     * Adds the in-zone addresses of NS, MX, SRV, SVCB and HTTPS targets to the additional section.
+     */
     private void putAddresses(RecordSet set) {
         boolean isServiceBinding = set.type() == RecordType.SVCB || set.type() == RecordType.HTTPS;
         if (isServiceBinding && strict) {
@@ -265,8 +269,9 @@ final class ZoneLookup {
     }
 
     /**
- * Adds the addresses and further SVCB or HTTPS records of each target to the additional section (RFC 9460 §4.1). The target {@code .} means the owner name (§2.5.2).
- */
+     * Adds the addresses and further SVCB or HTTPS records of each target to the additional section
+     * (RFC 9460 §4.1). The target {@code .} means the owner name (§2.5.2).
+     */
     @SuppressWarnings("ReferenceEquality") // Each RRset of a node is a single instance.
     private void putServiceBindings(RecordSet set) {
         for (DomainName target : set.targets()) {
@@ -288,9 +293,7 @@ final class ZoneLookup {
         }
     }
 
-    /**
- * Adds proof records without duplicates, because one record can be part of several proofs.
- */
+    /** Adds proof records without duplicates, because one record can be part of several proofs. */
     private void putProof(List<RecordSet> proof) {
         for (RecordSet set : proof) {
             if (!authority.contains(set.records().getFirst())) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * An immutable map from zone names to values, with longest-suffix lookup.
+ *
  * @param <T> the type of the values
  */
 public final class ZoneTable<T> {
@@ -21,9 +22,7 @@ public final class ZoneTable<T> {
         return new ZoneTable<>(Map.copyOf(zones));
     }
 
-    /**
- * Returns the value of the most specific zone that contains the name.
- */
+    /** Returns the value of the most specific zone that contains the name. */
     public Optional<T> find(DomainName name) {
         for (DomainName zone = name; ; zone = zone.parent()) {
             T found = zones.get(zone);
@@ -33,9 +32,7 @@ public final class ZoneTable<T> {
         }
     }
 
-    /**
- * Returns the value of exactly this zone.
- */
+    /** Returns the value of exactly this zone. */
     public Optional<T> get(DomainName zone) {
         return Optional.ofNullable(zones.get(zone));
     }

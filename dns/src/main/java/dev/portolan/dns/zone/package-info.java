@@ -1,5 +1,6 @@
 /**
- * Immutable in-memory zones, loaded from zone files or transfers, and the authoritative lookup algorithm.
+ * Immutable in-memory zones, loaded from zone files or transfers, and the authoritative lookup
+ * algorithm.
  */
 @NullMarked
 package dev.portolan.dns.zone;

@@ -3,9 +3,9 @@ package dev.portolan.dns.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.discovery.catalog.CatalogBuilder;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.service.ServiceAnswer;
-import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -61,9 +61,7 @@ class CatalogCacheFileTest {
         }
     }
 
-    /**
- * Truncates the file and corrupts single bytes at random offsets.
- */
+    /** Truncates the file and corrupts single bytes at random offsets. */
     @Test
     void ignoresCorruptFile() throws IOException {
         assertThat(roundTrip(sampleCatalog())).isPresent();
@@ -71,7 +69,9 @@ class CatalogCacheFileTest {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 40; i++) {
             byte[] corrupt =
-                    i % 2 == 0 ? Arrays.copyOf(intact, random.nextInt(intact.length)) : intact.clone();
+                    i % 2 == 0
+                            ? Arrays.copyOf(intact, random.nextInt(intact.length))
+                            : intact.clone();
             if (corrupt.length == intact.length) {
                 corrupt[random.nextInt(i < 20 ? 60 : intact.length)] ^=
                         (byte) (1 + random.nextInt(255));
@@ -91,7 +91,9 @@ class CatalogCacheFileTest {
             Files.setLastModifiedTime(file(), FileTime.from(Instant.now().minusSeconds(7200)));
             assertThat(cacheFile.age(Instant.now())).isGreaterThanOrEqualTo(Duration.ofHours(2));
             Files.setLastModifiedTime(file(), FileTime.from(Instant.now().plusSeconds(7200)));
-            assertThat(cacheFile.age(Instant.now())).as("age of a file with a modification time in the future").isZero();
+            assertThat(cacheFile.age(Instant.now()))
+                    .as("age of a file with a modification time in the future")
+                    .isZero();
         }
     }
 

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.discovery.catalog.ServiceCatalog;
-import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.discovery.member.SlowStart;
+import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.fixture.DnsTestFederation;
 import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.model.resource.Document;
@@ -108,7 +108,9 @@ class CatalogInformerIT {
                              "spec":{"endpoints":[null]}}
                             """));
         }
-        informer = CatalogInformer.start(CatalogListWatcher.forStore(store), SlowStart.DEFAULT, () -> Instant.EPOCH);
+        informer =
+                CatalogInformer.start(
+                        CatalogListWatcher.forStore(store), SlowStart.DEFAULT, () -> Instant.EPOCH);
         await().atMost(TIMEOUT)
                 .until(() -> informer.current().flatMap(catalog -> catalog.find(CART)).isPresent());
     }
@@ -144,7 +146,9 @@ class CatalogInformerIT {
         var clock = new AtomicReference<>(now);
         informer =
                 CatalogInformer.start(
-                        CatalogListWatcher.forStore(store), new SlowStart(Duration.ofMillis(90)), clock::get);
+                        CatalogListWatcher.forStore(store),
+                        new SlowStart(Duration.ofMillis(90)),
+                        clock::get);
         await().atMost(TIMEOUT).until(() -> informer.current().isPresent());
         assertThat(catalog().find(CART).orElseThrow().isInSlowStart()).isTrue();
 
@@ -154,12 +158,9 @@ class CatalogInformerIT {
         assertThat(catalog().revision()).isEqualTo(store.revision());
     }
 
-    /**
- * A starting node cannot assume that its cache file is recent.
- */
+    /** A starting node cannot assume that its cache file is recent. */
     @Test
-    void cachedCatalogIsStaleUntilConfirmed(@TempDir Path directory)
-            throws IOException {
+    void cachedCatalogIsStaleUntilConfirmed(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("names");
         start();
         try (CatalogCacheFile cacheFile = CatalogCacheFile.open(file)) {
@@ -170,7 +171,8 @@ class CatalogInformerIT {
         store.setQuorum(false);
 
         try (CatalogCacheFile cacheFile = CatalogCacheFile.open(file)) {
-            informer = CatalogInformer.start(withCacheFile(cacheFile), SlowStart.NONE, Instant::now);
+            informer =
+                    CatalogInformer.start(withCacheFile(cacheFile), SlowStart.NONE, Instant::now);
 
             assertThat(catalog().find(CART)).isPresent();
             assertThat(informer.isStale()).isTrue();
@@ -208,7 +210,8 @@ class CatalogInformerIT {
 
     private void start() {
         informer = CatalogInformer.start(store);
-        await().atMost(TIMEOUT).until(() -> informer.current().isPresent() && store.watchCount() == 1);
+        await().atMost(TIMEOUT)
+                .until(() -> informer.current().isPresent() && store.watchCount() == 1);
     }
 
     private ServiceCatalog catalog() {

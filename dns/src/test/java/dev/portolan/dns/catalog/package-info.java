@@ -1,6 +1,4 @@
-/**
- * Tests of the catalog informer and its cache file.
- */
+/** Tests of the catalog informer and its cache file. */
 @NullMarked
 package dev.portolan.dns.catalog;
 

@@ -17,16 +17,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * A loader for the conformance cases in the optional {@code shared} directory, next to or above the repository.
+ * A loader for the conformance cases in the optional {@code shared} directory, next to or above the
+ * repository.
  */
 public final class ConformanceCases {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private ConformanceCases() {}
 
-    /**
- * Returns the path of a file or directory in {@code shared}, if it exists.
- */
+    /** Returns the path of a file or directory in {@code shared}, if it exists. */
     public static Optional<Path> sharedPath(String name) {
         String property = System.getProperty("portolan.shared", "");
         if (!property.isEmpty()) {
@@ -43,9 +42,7 @@ public final class ConformanceCases {
         return Optional.empty();
     }
 
-    /**
- * Returns true if the cases are available. Tests that need them are skipped otherwise.
- */
+    /** Returns true if the cases are available. Tests that need them are skipped otherwise. */
     public static boolean present() {
         return sharedPath("spec/cases/dns-cases.json").isPresent();
     }
@@ -70,11 +67,13 @@ public final class ConformanceCases {
     }
 
     /**
- * Returns the reason for each excluded case by ID, read from a resource with {@code ID reason} lines.
- */
+     * Returns the reason for each excluded case by ID, read from a resource with {@code ID reason}
+     * lines.
+     */
     public static Map<String, String> exclusions(String resource) {
         Map<String, String> reasons = new TreeMap<>();
-        try (InputStream in = ConformanceCases.class.getResourceAsStream("/conformance/" + resource)) {
+        try (InputStream in =
+                ConformanceCases.class.getResourceAsStream("/conformance/" + resource)) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             text.lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
@@ -88,9 +87,7 @@ public final class ConformanceCases {
         return reasons;
     }
 
-    /**
- * Prints a summary line to the build log.
- */
+    /** Prints a summary line to the build log. */
     public static void report(String suite, int passed, int excluded) {
         System.out.println(
                 "conformance suite=" + suite + " passed=" + passed + " excluded=" + excluded);

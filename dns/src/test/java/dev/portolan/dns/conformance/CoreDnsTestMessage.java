@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Conversions from the messages in CoreDNS's Go test tables, which have the form {@code {MsgHdr, Answer, Ns, Extra}}.
+ * Conversions from the messages in CoreDNS's Go test tables, which have the form {@code {MsgHdr,
+ * Answer, Ns, Extra}}.
  */
 public final class CoreDnsTestMessage {
     private static final Map<String, Integer> CODES =
@@ -33,15 +34,14 @@ public final class CoreDnsTestMessage {
     private CoreDnsTestMessage() {}
 
     /**
- * Returns the rcode for a Go constant such as {@code dns.RcodeNameError}, or NOERROR if it is absent.
- */
+     * Returns the rcode for a Go constant such as {@code dns.RcodeNameError}, or NOERROR if it is
+     * absent.
+     */
     public static int code(JsonNode name) {
         return CODES.get(name.asText("").replace("null", ""));
     }
 
-    /**
- * Returns the record type for a Go constant such as {@code dns.TypeAAAA}.
- */
+    /** Returns the record type for a Go constant such as {@code dns.TypeAAAA}. */
     public static int type(JsonNode name) {
         return Type.value(name.asText().replace("dns.Type", ""));
     }
@@ -56,12 +56,11 @@ public final class CoreDnsTestMessage {
                         records(message.path("Extra")));
     }
 
-    /**
- * Returns an expectation that matches this message.
- */
+    /** Returns an expectation that matches this message. */
     public static ExpectedAnswer expected(JsonNode message) {
         ObjectNode testCase = JsonNodeFactory.instance.objectNode();
-        testCase.put("rcode", org.xbill.DNS.Rcode.string(code(message.path("MsgHdr").path("Rcode"))));
+        testCase.put(
+                "rcode", org.xbill.DNS.Rcode.string(code(message.path("MsgHdr").path("Rcode"))));
         Map.of("answer", "Answer", "ns", "Ns", "extra", "Extra")
                 .forEach((name, section) -> {
                     var lines = testCase.putArray(name);

@@ -24,9 +24,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The response that a case in {@code dns-cases.json} expects: the rcode and the records of each section, in any order. SOA serials are ignored. TTLs are ignored if an expected TTL is 303, and {@code anyTtl} ignores both TTLs and letter case.
+ * The response that a case in {@code dns-cases.json} expects: the rcode and the records of each
+ * section, in any order. SOA serials are ignored. TTLs are ignored if an expected TTL is 303, and
+ * {@code anyTtl} ignores both TTLs and letter case.
+ *
  * @param rcode the mnemonic of the response code
- * @param answer records in zone file syntax, like {@code ns} and {@code extra}; a missing section is not compared
+ * @param answer records in zone file syntax, like {@code ns} and {@code extra}; a missing section
+ *     is not compared
  */
 public record ExpectedAnswer(
         String rcode,
@@ -47,9 +51,7 @@ public record ExpectedAnswer(
                 testCase.path("priority_weight_free").asBoolean());
     }
 
-    /**
- * Encodes the reply, parses it with dnsjava, and asserts that it matches.
- */
+    /** Encodes the reply, parses it with dnsjava, and asserts that it matches. */
     public void check(Query query, Reply reply) {
         try {
             ReplyEncoder encoder = new ReplyEncoder();
@@ -86,9 +88,7 @@ public record ExpectedAnswer(
         assertThat(actual).as(section).containsExactlyInAnyOrderElementsOf(expected);
     }
 
-    /**
- * Parses a record of a case. The class and the TTL are optional.
- */
+    /** Parses a record of a case. The class and the TTL are optional. */
     public static Record parse(String line) throws IOException {
         String[] words = line.split("\\s+");
         int index = 1;

@@ -1,5 +1,6 @@
 /**
- * Support for the conformance tests, whose cases were recorded from CoreDNS or taken from its test suite.
+ * Support for the conformance tests, whose cases were recorded from CoreDNS or taken from its test
+ * suite.
  */
 @NullMarked
 package dev.portolan.dns.conformance;

@@ -33,7 +33,8 @@ class KeyConformanceTest {
                     "host-port-or-file",
                     "transport",
                     "address-split");
-    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("corefile-excluded.txt");
+    private static final Map<String, String> EXCLUDED =
+            ConformanceCases.exclusions("corefile-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<Case> cases() {

@@ -29,9 +29,7 @@ import java.util.stream.Stream;
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ParserConformanceTest {
-    /**
- * The kinds of cases that were recorded without a list of valid directives.
- */
+    /** The kinds of cases that were recorded without a list of valid directives. */
     private static final Set<String> ANY_DIRECTIVE =
             Set.of(
                     "parser-json",
@@ -46,7 +44,8 @@ class ParserConformanceTest {
 
     @BeforeAll
     static void writeImportedFiles() throws IOException {
-        JsonNode files = ConformanceCases.read("dns-fixtures.json").at("/fixtures/caddy.testdata/data");
+        JsonNode files =
+                ConformanceCases.read("dns-fixtures.json").at("/fixtures/caddy.testdata/data");
         Files.createDirectories(directory.resolve("testdata"));
         for (Map.Entry<String, JsonNode> file : files.properties()) {
             Files.writeString(
@@ -127,7 +126,10 @@ class ParserConformanceTest {
                                             tokens.stream()
                                                     .map(token -> token.line() + ":" + token.text())
                                                     .toList()));
-                    lines.add(block.keys().stream().map(CorefileToken::text).toList() + " " + directives);
+                    lines.add(
+                            block.keys().stream().map(CorefileToken::text).toList()
+                                    + " "
+                                    + directives);
                 }
                 return String.join("\n", lines);
             } catch (CorefileException e) {

@@ -17,7 +17,8 @@ import java.net.InetAddress;
 import java.util.function.Function;
 
 class CompiledExpressionTest {
-    private static final ExpressionEnvironment<Request> ENVIRONMENT = QueryFunctions.environment(Function.identity());
+    private static final ExpressionEnvironment<Request> ENVIRONMENT =
+            QueryFunctions.environment(Function.identity());
 
     private final Request request =
             DnsTestRequests.from(
@@ -78,7 +79,9 @@ class CompiledExpressionTest {
                     size()                                          | 33
                     """)
     void evaluatesToExpectedValue(String text, String expected) {
-        assertThat(GoValueFormat.format(CompiledExpression.compile(text, ENVIRONMENT).evaluate(request)))
+        assertThat(
+                        GoValueFormat.format(
+                                CompiledExpression.compile(text, ENVIRONMENT).evaluate(request)))
                 .isEqualTo(expected);
     }
 

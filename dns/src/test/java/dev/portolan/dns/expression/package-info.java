@@ -1,6 +1,4 @@
-/**
- * Tests of expression parsing and evaluation.
- */
+/** Tests of expression parsing and evaluation. */
 @NullMarked
 package dev.portolan.dns.expression;
 

@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A builder of Kubernetes objects for DNS tests. Objects are written inline or converted from CoreDNS's test fixtures.
+ * A builder of Kubernetes objects for DNS tests. Objects are written inline or converted from
+ * CoreDNS's test fixtures.
  */
 public final class ClusterDnsFixture {
     private static final JsonMapper LENIENT_JSON =
@@ -41,11 +42,13 @@ public final class ClusterDnsFixture {
 
     private final List<Document> objects = new ArrayList<>();
 
-    /**
- * Loads a fixture from {@code dns-fixtures.json} and adds the given namespaces.
- */
+    /** Loads a fixture from {@code dns-fixtures.json} and adds the given namespaces. */
     public static ClusterDnsFixture of(String fixture, List<String> namespaces) {
-        JsonNode data = ConformanceCases.read("dns-fixtures.json").path("fixtures").path(fixture).path("data");
+        JsonNode data =
+                ConformanceCases.read("dns-fixtures.json")
+                        .path("fixtures")
+                        .path(fixture)
+                        .path("data");
         var cluster = new ClusterDnsFixture();
         namespaces.forEach(cluster::namespace);
         for (String field : List.of("services", "ServiceList")) {
@@ -69,9 +72,7 @@ public final class ClusterDnsFixture {
         return cluster;
     }
 
-    /**
- * Searches nested lists and maps, and visits every JSON object that has {@code field}.
- */
+    /** Searches nested lists and maps, and visits every JSON object that has {@code field}. */
     private static void forEachWithField(JsonNode node, String field, Consumer<JsonNode> action) {
         if (node.isObject() && node.has(field)) {
             action.accept(node);
@@ -80,16 +81,14 @@ public final class ClusterDnsFixture {
         }
     }
 
-    /**
- * Sends every object to the listener as a watch event.
- */
+    /** Sends every object to the listener as a watch event. */
     public void publishTo(KubernetesSource.Listener listener) {
         objects.forEach(object -> listener.onUpsert(type(object), object));
     }
 
     /**
- * Returns a source that delivers all objects, syncs immediately, and sends no later changes.
- */
+     * Returns a source that delivers all objects, syncs immediately, and sends no later changes.
+     */
     public KubernetesSource source() {
         return (request, listener) -> {
             publishTo(listener);
@@ -106,9 +105,7 @@ public final class ClusterDnsFixture {
         return index;
     }
 
-    /**
- * Returns the object's key, for a fixture with a single object.
- */
+    /** Returns the object's key, for a fixture with a single object. */
     ResourceKey key() {
         return IndexedObjectParser.key(type(objects.getFirst()), objects.getFirst());
     }
@@ -122,10 +119,12 @@ public final class ClusterDnsFixture {
     }
 
     /**
- * Adds an object.
- * @param path {@code NAMESPACE/NAME}
- * @param content the object without metadata, as lenient JSON; a top-level {@code labels} field becomes {@code metadata.labels}
- */
+     * Adds an object.
+     *
+     * @param path {@code NAMESPACE/NAME}
+     * @param content the object without metadata, as lenient JSON; a top-level {@code labels} field
+     *     becomes {@code metadata.labels}
+     */
     public ClusterDnsFixture object(String kind, String path, String content) {
         String[] parts = path.split("/");
         return add(
@@ -161,7 +160,9 @@ public final class ClusterDnsFixture {
                                     ips.add(ip.asText().replace("api.ClusterIPNone", "None")));
                     copyPorts(service.path("Ports"), spec.putArray("ports"));
                     ArrayNode ingress =
-                            object.putObject("status").putObject("loadBalancer").putArray("ingress");
+                            object.putObject("status")
+                                    .putObject("loadBalancer")
+                                    .putArray("ingress");
                     for (JsonNode address : service.path("ExternalIPs")) {
                         boolean isHostName = ClusterIpParser.parse(address.asText()).isEmpty();
                         ingress.addObject().put(isHostName ? "hostname" : "ip", address.asText());
@@ -187,9 +188,10 @@ public final class ClusterDnsFixture {
     }
 
     /**
- * Adds an EndpointSlice.
- * @param cluster the source cluster of an imported slice, otherwise empty
- */
+     * Adds an EndpointSlice.
+     *
+     * @param cluster the source cluster of an imported slice, otherwise empty
+     */
     private void addSlice(JsonNode slice, String cluster) {
         String service = slice.path("Index").asText().replaceAll("\\..*", "");
         String namespace = slice.path("Namespace").asText();
@@ -232,9 +234,7 @@ public final class ClusterDnsFixture {
                                 .put("podIP", pod.path("ip").asText()));
     }
 
-    /**
- * Copies ports, skipping the -1 that CoreDNS uses for a service without ports.
- */
+    /** Copies ports, skipping the -1 that CoreDNS uses for a service without ports. */
     private static void copyPorts(JsonNode from, ArrayNode to) {
         for (JsonNode port : from) {
             if (port.path("Port").asInt() >= 0) {

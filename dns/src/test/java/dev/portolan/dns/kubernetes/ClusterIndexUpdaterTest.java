@@ -18,7 +18,8 @@ import java.util.SplittableRandom;
 class ClusterIndexUpdaterTest {
     private static final ServiceName WEB = ServiceName.of("shop", "web");
 
-    private final ClusterIndexUpdater updater = new ClusterIndexUpdater(() -> Instant.ofEpochSecond(1_700_000_000));
+    private final ClusterIndexUpdater updater =
+            new ClusterIndexUpdater(() -> Instant.ofEpochSecond(1_700_000_000));
 
     @Test
     void publishesEmptyIndexUntilInitialSync() {
@@ -39,13 +40,16 @@ class ClusterIndexUpdaterTest {
         service("web", "10.0.0.1").publishTo(updater);
         service("web", "10.0.0.2").publishTo(updater);
 
-        assertThat(updater.index().servicesWithClusterIp(InetAddress.ofLiteral("10.0.0.1"))).isEmpty();
-        assertThat(updater.index().servicesWithClusterIp(InetAddress.ofLiteral("10.0.0.2"))).hasSize(1);
+        assertThat(updater.index().servicesWithClusterIp(InetAddress.ofLiteral("10.0.0.1")))
+                .isEmpty();
+        assertThat(updater.index().servicesWithClusterIp(InetAddress.ofLiteral("10.0.0.2")))
+                .hasSize(1);
 
         updater.onDelete(service("web", "10.0.0.2").key());
 
         assertThat(updater.index().service(WEB)).isEmpty();
-        assertThat(updater.index().servicesWithClusterIp(InetAddress.ofLiteral("10.0.0.2"))).isEmpty();
+        assertThat(updater.index().servicesWithClusterIp(InetAddress.ofLiteral("10.0.0.2")))
+                .isEmpty();
     }
 
     @Test
@@ -95,7 +99,9 @@ class ClusterIndexUpdaterTest {
                     .as("seed %s", seed)
                     .extracting(EndpointSlice::key)
                     .containsExactlyInAnyOrderElementsOf(
-                            rebuilt.slicesWithIp(address).stream().map(EndpointSlice::key).toList());
+                            rebuilt.slicesWithIp(address).stream()
+                                    .map(EndpointSlice::key)
+                                    .toList());
         }
     }
 

@@ -38,7 +38,8 @@ import java.util.stream.Stream;
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ClusterNameLookupConformanceTest {
-    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("kubernetes-excluded.txt");
+    private static final Map<String, String> EXCLUDED =
+            ConformanceCases.exclusions("kubernetes-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final ClusterDnsSettings SETTINGS =
             new ClusterDnsSettings(
@@ -75,7 +76,8 @@ class ClusterNameLookupConformanceTest {
     }
 
     private static Stream<Case> cases(String kind) {
-        return ConformanceCases.select("dns-cases.json", json -> json.path("kind").asText().equals(kind))
+        return ConformanceCases.select(
+                        "dns-cases.json", json -> json.path("kind").asText().equals(kind))
                 .stream()
                 .filter(json -> !EXCLUDED.containsKey(json.path("id").asText()))
                 .map(Case::new);
@@ -110,7 +112,10 @@ class ClusterNameLookupConformanceTest {
                         Optional.ofNullable(fields.get("expected"))
                                 .map(JsonNode::asText)
                                 .map(text -> text.replace("\\.", ".")));
-        assertThat(name.flatMap(ClusterQueryName::topology).map(ClusterQueryName.TopologyFilter::zone).orElse(""))
+        assertThat(
+                        name.flatMap(ClusterQueryName::topology)
+                                .map(ClusterQueryName.TopologyFilter::zone)
+                                .orElse(""))
                 .isEqualTo(fields.path("zone").asText());
         PASSED.incrementAndGet();
     }
@@ -131,7 +136,9 @@ class ClusterNameLookupConformanceTest {
                         false,
                         Set.of(),
                         Optional.empty());
-        var cluster = new ServedCluster(settings, new ClusterIndexUpdater(() -> Instant.EPOCH), List.of());
+        var cluster =
+                new ServedCluster(
+                        settings, new ClusterIndexUpdater(() -> Instant.EPOCH), List.of());
         var metadata =
                 new KubernetesQueryMetadata(
                         cluster,
@@ -188,7 +195,9 @@ class ClusterNameLookupConformanceTest {
         }
         boolean clusterSet = SETTINGS.isClusterSet(zone);
         var queryName =
-                ClusterQueryName.parse(name.labelsBelow(zone), new ClusterQueryName.NamingScheme(clusterSet, false))
+                ClusterQueryName.parse(
+                                name.labelsBelow(zone),
+                                new ClusterQueryName.NamingScheme(clusterSet, false))
                         .orElseThrow();
 
         Set<String> actual =
@@ -205,7 +214,8 @@ class ClusterNameLookupConformanceTest {
         Set<String> expected = new java.util.HashSet<>();
         for (JsonNode answer : testCase.json().path("answer")) {
             String host = answer.path("host").asText();
-            String address = ClusterIpParser.parse(host).map(InetAddress::getHostAddress).orElse(host);
+            String address =
+                    ClusterIpParser.parse(host).map(InetAddress::getHostAddress).orElse(host);
             expected.add(address + " " + answer.path("key").asText());
         }
         assertThat(actual).isEqualTo(expected);
@@ -217,8 +227,9 @@ class ClusterNameLookupConformanceTest {
     }
 
     /**
- * Formats a name as a key of CoreDNS's etcd plugin, such as {@code /c/test/interwebs/svc/testns/svc1}.
- */
+     * Formats a name as a key of CoreDNS's etcd plugin, such as {@code
+     * /c/test/interwebs/svc/testns/svc1}.
+     */
     private static String etcdKey(List<String> labels, DomainName zone) {
         return "/c/"
                 + String.join("/", zone.labelsBelow(DomainName.ROOT).reversed())

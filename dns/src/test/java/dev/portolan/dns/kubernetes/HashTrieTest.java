@@ -11,9 +11,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 class HashTrieTest {
-    /**
- * A key with only 300 distinct hash codes, to force full and partial collisions.
- */
+    /** A key with only 300 distinct hash codes, to force full and partial collisions. */
     private record Key(int number) {
         @Override
         public int hashCode() {

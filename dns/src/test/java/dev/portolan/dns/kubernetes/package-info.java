@@ -1,6 +1,4 @@
-/**
- * Tests of the index and name lookup behind Kubernetes cluster DNS.
- */
+/** Tests of the index and name lookup behind Kubernetes cluster DNS. */
 @NullMarked
 package dev.portolan.dns.kubernetes;
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.dns.conformance.ConformanceCases;
-import dev.portolan.dns.conformance.ExpectedAnswer;
 import dev.portolan.dns.conformance.CoreDnsTestMessage;
-import dev.portolan.dns.fixture.PluginUnderTest;
+import dev.portolan.dns.conformance.ExpectedAnswer;
 import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.fixture.PluginUnderTest;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
@@ -36,14 +36,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Runs CoreDNS's table-driven tests for the plugins that do not depend on other plugins.
- */
+/** Runs CoreDNS's table-driven tests for the plugins that do not depend on other plugins. */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class PluginConformanceTest {
     private static final Set<String> KINDS =
             Set.of("acl", "any", "dns64", "local", "loadbalance", "metrics", "truncate", "whoami");
-    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("plugins-excluded.txt");
+    private static final Map<String, String> EXCLUDED =
+            ConformanceCases.exclusions("plugins-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final Reply EMPTY_REPLY = Reply.empty(0, 0, "next", "");
 
@@ -116,13 +115,18 @@ class PluginConformanceTest {
     }
 
     private static void checkAny(JsonNode row) {
-        Query query = Query.of(DomainName.parse("example.org."), CoreDnsTestMessage.type(row.path("qtype")));
-        assertThat(PluginUnderTest.of("any").query(query, request -> EMPTY_REPLY)).isSameAs(EMPTY_REPLY);
+        Query query =
+                Query.of(
+                        DomainName.parse("example.org."),
+                        CoreDnsTestMessage.type(row.path("qtype")));
+        assertThat(PluginUnderTest.of("any").query(query, request -> EMPTY_REPLY))
+                .isSameAs(EMPTY_REPLY);
     }
 
     /**
- * Handles three tables: the queries that dns64 intercepts, the responses that it translates, and the translation result.
- */
+     * Handles three tables: the queries that dns64 intercepts, the responses that it translates,
+     * and the translation result.
+     */
     private static void checkDns64(JsonNode row) {
         List<Query> lookups = new ArrayList<>();
         Request.InternalResolver resolver =
@@ -133,11 +137,14 @@ class PluginConformanceTest {
         String options =
                 (row.path("allowIpv4").asBoolean() ? "allow_ipv4\n" : "")
                         + (row.path("translateAll").asBoolean() ? "translate_all\n" : "");
-        PluginUnderTest dns64 = PluginUnderTest.of(options.isEmpty() ? "dns64" : "dns64 {\n" + options + "}");
+        PluginUnderTest dns64 =
+                PluginUnderTest.of(options.isEmpty() ? "dns64" : "dns64 {\n" + options + "}");
         InetAddress client = InetAddress.ofLiteral(row.path("remoteIP").asText("::1"));
         if (row.has("want")) {
             Query query =
-                    query("example.com", CoreDnsTestMessage.type(row.path("msg").path("args").path(1)));
+                    query(
+                            "example.com",
+                            CoreDnsTestMessage.type(row.path("msg").path("args").path(1)));
             dns64.query(DnsTestRequests.from(client, query, resolver), next -> EMPTY_REPLY);
             assertThat(!lookups.isEmpty()).isEqualTo(row.path("want").asBoolean());
         } else if (row.has("expected")) {
@@ -148,7 +155,9 @@ class PluginConformanceTest {
         } else {
             JsonNode question = row.path("req").path("Question").path(0);
             Query query =
-                    query(question.path("Name").asText(), CoreDnsTestMessage.type(question.path("Qtype")));
+                    query(
+                            question.path("Name").asText(),
+                            CoreDnsTestMessage.type(question.path("Qtype")));
             Reply first = CoreDnsTestMessage.reply(row.path("initResp"));
             Reply reply = dns64.query(DnsTestRequests.from(client, query, resolver), next -> first);
             CoreDnsTestMessage.expected(row.path("resp")).check(query, reply);
@@ -177,9 +186,11 @@ class PluginConformanceTest {
                         List.of(),
                         CoreDnsTestMessage.records(row.path("extra")));
         for (JsonNode query : row.path("queries")) {
-            var random = new FixedRandom(row.path("sumWeights").asInt(), query.path("randv").asInt());
+            var random =
+                    new FixedRandom(row.path("sumWeights").asInt(), query.path("randv").asInt());
             PluginUnderTest plugin =
-                    PluginUnderTest.of(".", "loadbalance weighted " + file + " {\nreload 0s\n}", random);
+                    PluginUnderTest.of(
+                            ".", "loadbalance weighted " + file + " {\nreload 0s\n}", random);
             plugin.context().tasks().forEach(task -> assertThat(task.get()).isNotNull());
 
             Reply reply = plugin.query(query("endpoint", RecordType.A), request -> unordered);
@@ -202,8 +213,9 @@ class PluginConformanceTest {
     }
 
     /**
- * A generator that returns a fixed number, and asserts that the bound is the sum of the weights.
- */
+     * A generator that returns a fixed number, and asserts that the bound is the sum of the
+     * weights.
+     */
     private record FixedRandom(int sum, int number) implements RandomGenerator {
         @Override
         public long nextLong() {
@@ -217,9 +229,7 @@ class PluginConformanceTest {
         }
     }
 
-    /**
- * Compares only the owner names of SOA records, as CoreDNS's test does.
- */
+    /** Compares only the owner names of SOA records, as CoreDNS's test does. */
     private static void checkLocal(JsonNode json, JsonNode row) {
         Query query = query(json.path("qname").asText(), Type.value(json.path("qtype").asText()));
         Reply reply = PluginUnderTest.of("local").query(query, request -> EMPTY_REPLY);
@@ -229,21 +239,23 @@ class PluginConformanceTest {
                 .isEqualTo(
                         row.path("answer").isNull()
                                 ? List.of()
-                                : List.of(withoutTtl(CoreDnsTestMessage.record(row.path("answer")))));
+                                : List.of(
+                                        withoutTtl(CoreDnsTestMessage.record(row.path("answer")))));
         assertThat(reply.authority().stream().map(record -> record.owner().toString()).toList())
                 .isEqualTo(
                         row.path("ns").isNull()
                                 ? List.of()
-                                : List.of(CoreDnsTestMessage.record(row.path("ns")).owner().toString()));
+                                : List.of(
+                                        CoreDnsTestMessage.record(row.path("ns"))
+                                                .owner()
+                                                .toString()));
     }
 
     private static String withoutTtl(ResourceRecord record) {
         return record.withTtl(0).toString();
     }
 
-    /**
- * Replays the earlier rows too, because CoreDNS's test sends all rows to one server.
- */
+    /** Replays the earlier rows too, because CoreDNS's test sends all rows to one server. */
     private static void checkMetrics(JsonNode json, JsonNode row) {
         PluginUnderTest prometheus = PluginUnderTest.of("prometheus");
         Request request = DnsTestRequests.of(query(row.path("qname").asText(), RecordType.A));
@@ -273,7 +285,8 @@ class PluginConformanceTest {
                         .path("fixtures")
                         .path(json.path("fixture").asText())
                         .path("data");
-        Path file = Files.writeString(directory.resolve("hosts"), fixture.path("hosts_text").asText());
+        Path file =
+                Files.writeString(directory.resolve("hosts"), fixture.path("hosts_text").asText());
         PluginUnderTest hosts =
                 PluginUnderTest.of(
                         "hosts "

@@ -17,16 +17,15 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Checks that every plugin has a manual page with valid Corefile examples.
- */
+/** Checks that every plugin has a manual page with valid Corefile examples. */
 class PluginManualsTest {
     private static final Path PLUGIN_DIRECTORY = Path.of("src/main/java/dev/portolan/dns/plugin");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)~~~\\n(.*?)~~~");
 
     static List<Path> pages() throws IOException {
         try (Stream<Path> directories = Files.list(PLUGIN_DIRECTORY)) {
-            return directories.filter(Files::isDirectory)
+            return directories
+                    .filter(Files::isDirectory)
                     .map(directory -> directory.resolve("README.md"))
                     .sorted()
                     .toList();
@@ -51,9 +50,7 @@ class PluginManualsTest {
                                 .allMatch(problem -> isMissingFileError(problem.message())));
     }
 
-    /**
- * Returns true for the expected errors about files that exist only in the examples.
- */
+    /** Returns true for the expected errors about files that exist only in the examples. */
     private static boolean isMissingFileError(String problem) {
         return Stream.of("No such file", "/var/lib/", "/etc/").anyMatch(problem::contains);
     }

@@ -25,19 +25,16 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/**
- * Checks that each supported plugin accepts and rejects the same directives as in CoreDNS.
- */
+/** Checks that each supported plugin accepts and rejects the same directives as in CoreDNS. */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class SetupConformanceTest {
-    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("setup-excluded.txt");
+    private static final Map<String, String> EXCLUDED =
+            ConformanceCases.exclusions("setup-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     @TempDir static Path directory;
 
-    /**
- * Creates the files that CoreDNS's tests refer to.
- */
+    /** Creates the files that CoreDNS's tests refer to. */
     @BeforeAll
     static void writeFiles() throws Exception {
         new DnsTestCertificates(directory).issue("server", "EC");
@@ -79,8 +76,9 @@ class SetupConformanceTest {
 
     record Case(JsonNode json) {
         /**
- * Returns the input as a complete directive. Some of CoreDNS's cache tests contain only the block body, and its erratic test misspells the plugin name.
- */
+         * Returns the input as a complete directive. Some of CoreDNS's cache tests contain only the
+         * block body, and its erratic test misspells the plugin name.
+         */
         String text() {
             String input =
                     json.path("input")

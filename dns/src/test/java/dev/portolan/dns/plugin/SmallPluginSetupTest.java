@@ -10,13 +10,9 @@ import dev.portolan.dns.fixture.PluginUnderTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests the error messages and line numbers for invalid directives.
- */
+/** Tests the error messages and line numbers for invalid directives. */
 class SmallPluginSetupTest {
-    /**
- * In the table, a slash is a line break. The directive starts on line 2.
- */
+    /** In the table, a slash is a line break. The directive starts on line 2. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -2,8 +2,8 @@ package dev.portolan.dns.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.dns.fixture.PluginUnderTest;
 import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.fixture.PluginUnderTest;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.HeaderFlags;
@@ -29,9 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
-/**
- * Tests the small plugins, each in isolation.
- */
+/** Tests the small plugins, each in isolation. */
 class SmallPluginsTest {
     private static final DomainName NAME = DomainName.parse("www.example.org.");
     private static final Query QUERY = Query.of(NAME, RecordType.A);
@@ -41,9 +39,7 @@ class SmallPluginsTest {
             ResourceRecord.name(NAME, RecordType.NS, 60, DomainName.parse("ns.example.org."));
     private static final ResourceRecord SOA = ResourceRecord.soa(NAME, 60, NAME, NAME, 1, 60);
 
-    /**
- * Each row has a rule, the query's RD bit, and the expected response flags.
- */
+    /** Each row has a rule, the query's RD bit, and the expected response flags. */
     @ParameterizedTest
     @CsvSource(
             textBlock =
@@ -55,7 +51,8 @@ class SmallPluginsTest {
                     query set rd,      false, rd aa
                     query clear rd,    true,  aa
                     """)
-    void headerChangesFlags(String rule, boolean recursionDesired, String flags) throws IOException {
+    void headerChangesFlags(String rule, boolean recursionDesired, String flags)
+            throws IOException {
         Query query = QUERY.withFlag(HeaderFlags.RECURSION_DESIRED, recursionDesired);
         var seen = new AtomicReference<>(query);
         Reply reply =
@@ -85,10 +82,13 @@ class SmallPluginsTest {
         assertThat(shortened.allRecords()).containsExactly(ADDRESS);
 
         Reply negative = Reply.negative("next", ResponseCode.NXDOMAIN, SOA);
-        assertThat(PluginUnderTest.of("minimal").query(QUERY, request -> negative)).isSameAs(negative);
+        assertThat(PluginUnderTest.of("minimal").query(QUERY, request -> negative))
+                .isSameAs(negative);
         Reply delegation =
-                Reply.empty(0, 0, "next", "").withSections(List.of(), List.of(NS_RECORD), List.of());
-        assertThat(PluginUnderTest.of("minimal").query(QUERY, request -> delegation)).isSameAs(delegation);
+                Reply.empty(0, 0, "next", "")
+                        .withSections(List.of(), List.of(NS_RECORD), List.of());
+        assertThat(PluginUnderTest.of("minimal").query(QUERY, request -> delegation))
+                .isSameAs(delegation);
     }
 
     @Test
@@ -112,11 +112,12 @@ class SmallPluginsTest {
         assertThat(whoami(QUERY)).containsExactly(RecordType.A, RecordType.SRV);
     }
 
-    /**
- * Returns the record types in whoami's response.
- */
+    /** Returns the record types in whoami's response. */
     private static List<Integer> whoami(Query query) {
-        return PluginUnderTest.of("whoami").query(query, request -> Reply.drop("next")).allRecords().stream()
+        return PluginUnderTest.of("whoami")
+                .query(query, request -> Reply.drop("next"))
+                .allRecords()
+                .stream()
                 .map(ResourceRecord::type)
                 .toList();
     }
@@ -128,7 +129,8 @@ class SmallPluginsTest {
         assertThat(nsid.query(QUERY, request -> answer).options()).isEmpty();
 
         var nsidRequest = new EdnsOption(EdnsOption.NSID, new byte[0]);
-        Query nsidQuery = QUERY.withEdns(Optional.of(new Query.Edns(1232, 0, false, List.of(nsidRequest))));
+        Query nsidQuery =
+                QUERY.withEdns(Optional.of(new Query.Edns(1232, 0, false, List.of(nsidRequest))));
         assertThat(nsid.query(nsidQuery, request -> answer).options())
                 .containsExactly(
                         new EdnsOption(
@@ -155,7 +157,8 @@ class SmallPluginsTest {
     void debugEnablesDebugLoggingWhileActive() throws Exception {
         Logger log = LoggerFactory.getLogger("dev.portolan.dns.plugin");
         boolean before = log.isDebugEnabled();
-        try (AutoCloseable ignored = PluginUnderTest.of("debug").context().tasks().getFirst().get()) {
+        try (AutoCloseable ignored =
+                PluginUnderTest.of("debug").context().tasks().getFirst().get()) {
             assertThat(log.isDebugEnabled()).isTrue();
         }
         assertThat(log.isDebugEnabled()).isEqualTo(before);
@@ -173,7 +176,8 @@ class SmallPluginsTest {
                                         : reply.truncated() ? "truncated" : "whole")
                         .toList();
 
-        assertThat(outcomes).containsExactly("dropped", "whole", "truncated", "dropped", "truncated", "whole");
+        assertThat(outcomes)
+                .containsExactly("dropped", "whole", "truncated", "dropped", "truncated", "whole");
     }
 
     @Test
@@ -241,7 +245,10 @@ class SmallPluginsTest {
         PluginUnderTest acl = PluginUnderTest.of("acl example.org {\nblock net 10.0.0.0/8\n}");
         for (String client : List.of("10.1.1.1", "10.2.2.2", "192.0.2.1")) {
             acl.query(
-                    DnsTestRequests.from(InetAddress.ofLiteral(client), QUERY, Request.InternalResolver.REFUSE_ALL),
+                    DnsTestRequests.from(
+                            InetAddress.ofLiteral(client),
+                            QUERY,
+                            Request.InternalResolver.REFUSE_ALL),
                     request -> Reply.drop("next"));
         }
 

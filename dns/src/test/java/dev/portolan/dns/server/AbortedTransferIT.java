@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.fixture.DnsTcpClient;
-import dev.portolan.dns.plugin.ServerBlockOptions;
 import dev.portolan.dns.plugin.DnsExchange;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.ServerBlockOptions;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
@@ -34,17 +34,13 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Tests a large zone transfer whose connection closes before the first message is ready.
- */
+/** Tests a large zone transfer whose connection closes before the first message is ready. */
 @Timeout(60)
 class AbortedTransferIT {
     private static final DomainName ZONE = DomainName.parse("large.");
     private static final int RECORDS = 400_000;
 
-    /**
- * A plugin that returns its zone only after the disconnect, and counts completed transfers.
- */
+    /** A plugin that returns its zone only after the disconnect, and counts completed transfers. */
     private static final class LargeZonePlugin implements Plugin {
         private final CountDownLatch disconnected = new CountDownLatch(1);
         private final AtomicInteger completedTransfers = new AtomicInteger();

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.portolan.dns.plugin.ServerBlockOptions;
-import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.ServerBlockOptions;
 import dev.portolan.dns.plugin.ServerContext.HttpContent;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.QueryDecoder;
 import dev.portolan.dns.wire.Reply;
@@ -54,9 +54,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Tests the limits on clients that send too much, stall, or do not read their responses.
- */
+/** Tests the limits on clients that send too much, stall, or do not read their responses. */
 @Timeout(60)
 class ClientLimitsIT {
     private static final InetSocketAddress LOOPBACK =
@@ -191,7 +189,8 @@ class ClientLimitsIT {
         var encoder = new ReplyEncoder();
         var sent = new AtomicInteger();
         largeResponder.transfer(
-                largeResponder.prepare(
+                largeResponder
+                        .prepare(
                                 QueryDecoder.decode(wire, wire.length),
                                 LOOPBACK,
                                 LOOPBACK,
@@ -210,8 +209,8 @@ class ClientLimitsIT {
 
     @ParameterizedTest
     @CsvSource({"1, PT1H, GET /health HT", "1, PT1H, ''", "64, PT0.1S, ''"})
-    void stalledHealthRequestIsEvictedOrTimesOut(
-            int maxExchanges, Duration deadline, String sent) throws Exception {
+    void stalledHealthRequestIsEvictedOrTimesOut(int maxExchanges, Duration deadline, String sent)
+            throws Exception {
         try (var executor = new HttpExchangeExecutor(maxExchanges, deadline);
                 var server = new PageListener(LOOPBACK, executor);
                 Socket stalled = send(server.address(), sent);

@@ -28,9 +28,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Checks that reloads keep the bound addresses.
- */
+/** Checks that reloads keep the bound addresses. */
 @Timeout(60)
 class CorefileServerIT {
     private CorefileServer server;
@@ -94,7 +92,10 @@ class CorefileServerIT {
 
     private int readinessStatus() throws IOException {
         var endpoint =
-                URI.create("http://127.0.0.1:" + server.httpAddresses().get("ready").getPort() + "/ready");
+                URI.create(
+                        "http://127.0.0.1:"
+                                + server.httpAddresses().get("ready").getPort()
+                                + "/ready");
         return ((HttpURLConnection) endpoint.toURL().openConnection()).getResponseCode();
     }
 }

@@ -29,9 +29,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Tests DNS over HTTP in plaintext, as used behind a proxy that terminates TLS.
- */
+/** Tests DNS over HTTP in plaintext, as used behind a proxy that terminates TLS. */
 @Timeout(60)
 class HttpListenerIT {
     private static final ListenerOptions ONE_CONNECTION =
@@ -104,10 +102,13 @@ class HttpListenerIT {
                             .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                             .build();
 
-            HttpResponse<String> refused = client.send(invalid, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> refused =
+                    client.send(invalid, HttpResponse.BodyHandlers.ofString());
 
             assertThat(refused.statusCode()).isEqualTo(400);
-            assertThat(send(client).statusCode()).as("the connection is still usable").isEqualTo(200);
+            assertThat(send(client).statusCode())
+                    .as("the connection is still usable")
+                    .isEqualTo(200);
         } finally {
             listener.close();
         }

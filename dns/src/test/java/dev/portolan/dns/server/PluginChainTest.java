@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.portolan.dns.fixture.DnsTestRequests;
-import dev.portolan.dns.plugin.ServerBlockOptions;
-import dev.portolan.dns.plugin.QueryHandler;
-import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.ServerBlockOptions;
+import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -22,9 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Checks that a plugin chain never blocks an I/O thread.
- */
+/** Checks that a plugin chain never blocks an I/O thread. */
 class PluginChainTest {
     private static final Request CACHED = request("known.example.");
     private static final Request UNCACHED = request("unknown.example.");
@@ -65,7 +63,10 @@ class PluginChainTest {
                         throw new StackOverflowError();
                     }
                 };
-        assertThat(new PluginChain(List.of(recursive), List.of(), ServerBlockOptions.DEFAULT).serve(CACHED).code())
+        assertThat(
+                        new PluginChain(List.of(recursive), List.of(), ServerBlockOptions.DEFAULT)
+                                .serve(CACHED)
+                                .code())
                 .isEqualTo(ResponseCode.SERVFAIL);
     }
 
@@ -73,7 +74,9 @@ class PluginChainTest {
     void mayBlockOnlyIfQueryReachesBlockingPlugin() {
         assertThat(chain.mayBlock(CACHED)).isFalse();
         assertThat(chain.mayBlock(UNCACHED)).isTrue();
-        assertThat(new PluginChain(List.of(caching), List.of(), ServerBlockOptions.DEFAULT).mayBlock(UNCACHED))
+        assertThat(
+                        new PluginChain(List.of(caching), List.of(), ServerBlockOptions.DEFAULT)
+                                .mayBlock(UNCACHED))
                 .isFalse();
     }
 
@@ -86,9 +89,7 @@ class PluginChainTest {
         assertThat(chain.serve(UNCACHED).source()).isEqualTo("forwarding");
     }
 
-    /**
- * An earlier plugin may count the exceptions of later ones.
- */
+    /** An earlier plugin may count the exceptions of later ones. */
     @Test
     void wouldBlockSignalIsNotCountedAsFailure() {
         var failures = new AtomicInteger();
@@ -104,7 +105,9 @@ class PluginChainTest {
                         }
                     }
                 };
-        var counted = new PluginChain(List.of(counting, forwarding), List.of(), ServerBlockOptions.DEFAULT);
+        var counted =
+                new PluginChain(
+                        List.of(counting, forwarding), List.of(), ServerBlockOptions.DEFAULT);
 
         assertThatExceptionOfType(ExecutionException.class)
                 .isThrownBy(() -> serveOnListenerThread(counted, UNCACHED));
@@ -115,7 +118,8 @@ class PluginChainTest {
         return serveOnListenerThread(chain, request);
     }
 
-    private static Reply serveOnListenerThread(PluginChain chain, Request request) throws Exception {
+    private static Reply serveOnListenerThread(PluginChain chain, Request request)
+            throws Exception {
         var reply = new CompletableFuture<Reply>();
         new ListenerThread(
                         "test",

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.fixture.DnsTcpClient;
+import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.plugin.PluginServices;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -50,9 +50,7 @@ import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/**
- * Tests Corefile reloads under continuous query load.
- */
+/** Tests Corefile reloads under continuous query load. */
 @Timeout(120)
 class ReloadIT {
     private static final int RELOADS = 30;
@@ -104,7 +102,9 @@ class ReloadIT {
                 var tcp = DnsTcpClient.connect(port("dns"));
                 var tls =
                         new DnsTcpClient(
-                                sslContext.getSocketFactory().createSocket("localhost", port("tls")));
+                                sslContext
+                                        .getSocketFactory()
+                                        .createSocket("localhost", port("tls")));
                 HttpClient http = HttpClient.newBuilder().sslContext(sslContext).build()) {
             List<Future<?>> clients = new ArrayList<>();
             clients.add(threads.submit(() -> queryUntilDone("udp", udp::send)));

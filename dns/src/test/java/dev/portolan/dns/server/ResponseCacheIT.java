@@ -34,9 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Tests the response cache with repeated UDP queries.
- */
+/** Tests the response cache with repeated UDP queries. */
 @Timeout(120)
 class ResponseCacheIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -115,7 +113,8 @@ class ResponseCacheIT {
             String newAddress = "10.0.0." + serial;
             warmCache("www.example.org.");
             writeZone(serial, newAddress);
-            await().atMost(TIMEOUT).until(() -> addresses("www.example.org.").equals(List.of(newAddress)));
+            await().atMost(TIMEOUT)
+                    .until(() -> addresses("www.example.org.").equals(List.of(newAddress)));
         }
     }
 

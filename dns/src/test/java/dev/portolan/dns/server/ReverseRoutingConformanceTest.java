@@ -30,14 +30,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/**
- * Checks that reverse lookups reach server blocks with CIDR keys as in CoreDNS.
- */
+/** Checks that reverse lookups reach server blocks with CIDR keys as in CoreDNS. */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ReverseRoutingConformanceTest {
-    /**
- * The server block key that each CoreDNS test uses.
- */
+    /** The server block key that each CoreDNS test uses. */
     private static final Map<String, String> KEYS =
             Map.of(
                     "TestClasslessReverse", "192.168.1.0/25:0",
@@ -68,7 +64,8 @@ class ReverseRoutingConformanceTest {
         boolean served =
                 plan.routers().values().stream()
                         .anyMatch(router ->
-                                router.route(query, DnsTestRequests.of(query).connectionInfo()).isPresent());
+                                router.route(query, DnsTestRequests.of(query).connectionInfo())
+                                        .isPresent());
 
         assertThat(served).isEqualTo(testCase.path("rcode").asText().equals("NOERROR"));
         PASSED.incrementAndGet();

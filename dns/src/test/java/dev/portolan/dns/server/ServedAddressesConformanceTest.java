@@ -22,15 +22,14 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/**
- * Checks listener grouping, zone conflicts and the startup banner against CoreDNS.
- */
+/** Checks listener grouping, zone conflicts and the startup banner against CoreDNS. */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ServedAddressesConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     private static Stream<Case> casesOfKind(String kind) {
-        return ConformanceCases.select("corefile-cases.json", node -> node.path("kind").asText().equals(kind))
+        return ConformanceCases.select(
+                        "corefile-cases.json", node -> node.path("kind").asText().equals(kind))
                 .stream()
                 .map(Case::new);
     }

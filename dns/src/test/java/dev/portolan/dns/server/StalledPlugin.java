@@ -1,9 +1,9 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.ServerBlockOptions;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.ServerBlockOptions;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Reply;
 
@@ -14,16 +14,15 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 
-/**
- * A test plugin that blocks until it is released, like a forwarder with a slow upstream.
- */
+/** A test plugin that blocks until it is released, like a forwarder with a slow upstream. */
 final class StalledPlugin implements Plugin {
     private final CountDownLatch released = new CountDownLatch(1);
     private final Semaphore arrived = new Semaphore(0);
 
     /**
- * Returns a responder that serves {@code slow.} with this plugin and answers {@code quick.} immediately.
- */
+     * Returns a responder that serves {@code slow.} with this plugin and answers {@code quick.}
+     * immediately.
+     */
     QueryResponder responder() {
         Map<DomainName, List<ZoneRouter.Candidate>> blocks = new HashMap<>();
         blocks.put(DomainName.parse("slow."), candidates(this));
@@ -40,9 +39,7 @@ final class StalledPlugin implements Plugin {
         released.countDown();
     }
 
-    /**
- * Blocks until {@code count} more queries have reached the plugin.
- */
+    /** Blocks until {@code count} more queries have reached the plugin. */
     void awaitQueries(int count) throws InterruptedException {
         arrived.acquire(count);
     }

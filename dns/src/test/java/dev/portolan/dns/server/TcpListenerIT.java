@@ -30,9 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Tests DNS over TCP against RFC 7766.
- */
+/** Tests DNS over TCP against RFC 7766. */
 @Timeout(60)
 class TcpListenerIT {
     private final StalledPlugin slow = new StalledPlugin();
@@ -48,7 +46,8 @@ class TcpListenerIT {
         listener =
                 TcpListener.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        new PlainDnsListener.ListenerContext(slow.responder(), new EncoderPool(), Optional.empty()),
+                        new PlainDnsListener.ListenerContext(
+                                slow.responder(), new EncoderPool(), Optional.empty()),
                         options);
         listener.start();
         client = DnsTcpClient.connect(listener.address().getPort());

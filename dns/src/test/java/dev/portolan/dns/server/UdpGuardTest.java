@@ -30,9 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Tests DNS cookies and response rate limiting with a controlled clock.
- */
+/** Tests DNS cookies and response rate limiting with a controlled clock. */
 class UdpGuardTest {
     private static final String SECRET = "e5e973e5a6b2a43f48e7dc849e37bfcf";
     private static final String CLIENT_COOKIE = "2464c4abcf10c957";
@@ -55,7 +53,8 @@ class UdpGuardTest {
         now = Instant.ofEpochSecond(time);
         UdpGuard guard = guard(new UdpSettings(true, Optional.of(secret), 0));
 
-        UdpGuard.Verdict verdict = guard.checkUdp(query(clientCookie), InetAddress.ofLiteral(client), 0);
+        UdpGuard.Verdict verdict =
+                guard.checkUdp(query(clientCookie), InetAddress.ofLiteral(client), 0);
 
         assertThat(verdict.rejection()).isEmpty();
         assertThat(verdict.cookie()).contains(cookie(clientCookie + expected));
@@ -70,13 +69,17 @@ class UdpGuardTest {
             assertThat(guard.checkUdp(query, address("192.0.2." + i), start).rejection()).isEmpty();
         }
 
-        Reply truncated = guard.checkUdp(query, address("192.0.2.200"), start).rejection().orElseThrow();
-        Reply dropped = guard.checkUdp(query, address("192.0.2.200"), start).rejection().orElseThrow();
+        Reply truncated =
+                guard.checkUdp(query, address("192.0.2.200"), start).rejection().orElseThrow();
+        Reply dropped =
+                guard.checkUdp(query, address("192.0.2.200"), start).rejection().orElseThrow();
         assertThat(truncated.truncated()).isTrue();
         assertThat(dropped.audience()).isEqualTo(Reply.Audience.NONE);
 
         assertThat(guard.checkUdp(query, address("203.0.113.1"), start).rejection()).isEmpty();
-        assertThat(guard.checkUdp(query, address("192.0.2.1"), start + NANOS_PER_SECOND / 5).rejection())
+        assertThat(
+                        guard.checkUdp(query, address("192.0.2.1"), start + NANOS_PER_SECOND / 5)
+                                .rejection())
                 .isEmpty();
     }
 
@@ -84,7 +87,8 @@ class UdpGuardTest {
     void validCookieBypassesRateLimit() {
         UdpGuard guard = guard(new UdpSettings(true, Optional.of(SECRET), 1));
         long start = System.nanoTime();
-        EdnsOption issued = guard.checkUdp(query(CLIENT_COOKIE), CLIENT, start).cookie().orElseThrow();
+        EdnsOption issued =
+                guard.checkUdp(query(CLIENT_COOKIE), CLIENT, start).cookie().orElseThrow();
         assertThat(guard.checkUdp(query(CLIENT_COOKIE), CLIENT, start).rejection()).isPresent();
 
         Query withValidCookie = query(HexFormat.of().formatHex(issued.data()));
@@ -140,14 +144,13 @@ class UdpGuardTest {
                 new SplittableRandom(1));
     }
 
-    /**
- * Returns a query with the given cookie, or without EDNS if the cookie is empty.
- */
+    /** Returns a query with the given cookie, or without EDNS if the cookie is empty. */
     private static Query query(String cookie) {
         Query query = Query.of(DomainName.parse("example.com."), RecordType.A);
         return cookie.isEmpty()
                 ? query
-                : query.withEdns(Optional.of(new Query.Edns(1232, 0, false, List.of(cookie(cookie)))));
+                : query.withEdns(
+                        Optional.of(new Query.Edns(1232, 0, false, List.of(cookie(cookie)))));
     }
 
     private static EdnsOption cookie(String hex) {

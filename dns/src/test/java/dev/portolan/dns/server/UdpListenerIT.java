@@ -45,9 +45,7 @@ class UdpListenerIT {
         }
     }
 
-    /**
- * A connected client accepts packets only from the address that it queried.
- */
+    /** A connected client accepts packets only from the address that it queried. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void asyncResponseComesFromQueriedAddress() throws Exception {
@@ -88,7 +86,8 @@ class UdpListenerIT {
         UdpListener listener =
                 UdpListener.open(
                         new InetSocketAddress(address, 0),
-                        new PlainDnsListener.ListenerContext(slow.responder(), new EncoderPool(), Optional.empty()));
+                        new PlainDnsListener.ListenerContext(
+                                slow.responder(), new EncoderPool(), Optional.empty()));
         listener.start();
         return listener;
     }

@@ -3,10 +3,10 @@ package dev.portolan.dns.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.fixture.DnsTestRequests;
-import dev.portolan.dns.plugin.ServerBlockOptions;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.ServerBlockOptions;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -23,9 +23,7 @@ class ZoneRouterTest {
     private static final DomainName ORG = DomainName.parse("org.");
     private static final DomainName EXAMPLE = DomainName.parse("example.org.");
 
-    /**
- * A plugin that puts its name in every reply and in the request metadata.
- */
+    /** A plugin that puts its name in every reply and in the request metadata. */
     private record StubPlugin(String name) implements Plugin {
         @Override
         public void addMetadata(Request request) {
@@ -41,7 +39,9 @@ class ZoneRouterTest {
     private static ZoneRouter.Candidate block(
             String name, List<DomainName> metadataZones, Optional<Predicate<Request>> view) {
         return new ZoneRouter.Candidate(
-                new PluginChain(List.of(new StubPlugin(name)), metadataZones, ServerBlockOptions.DEFAULT), view);
+                new PluginChain(
+                        List.of(new StubPlugin(name)), metadataZones, ServerBlockOptions.DEFAULT),
+                view);
     }
 
     private static Optional<String> answeringPlugin(ZoneRouter router, String name) {

@@ -1,6 +1,4 @@
-/**
- * Tests of the listeners, query routing and reloads.
- */
+/** Tests of the listeners, query routing and reloads. */
 @NullMarked
 package dev.portolan.dns.server;
 

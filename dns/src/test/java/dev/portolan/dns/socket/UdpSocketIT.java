@@ -28,9 +28,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * Tests both {@link UdpSocket} implementations against JDK clients.
- */
+/** Tests both {@link UdpSocket} implementations against JDK clients. */
 @Timeout(60)
 @EnabledOnOs(OS.LINUX)
 class UdpSocketIT {
@@ -103,7 +101,8 @@ class UdpSocketIT {
         "BATCH, 127.0.0.1, 127.0.0.1", "BATCH, 0.0.0.0, 127.0.0.1", "BATCH, ::, ::1",
         "BATCH, ::1, ::1", "CHANNEL, 0.0.0.0, 127.0.0.1", "CHANNEL, ::1, ::1",
     })
-    void reportsSenderAndSendsLargeReplies(SocketKind kind, String address, String from) throws IOException {
+    void reportsSenderAndSendsLargeReplies(SocketKind kind, String address, String from)
+            throws IOException {
         InetAddress localAddress = InetAddress.ofLiteral(from);
         try (UdpSocket socket = kind.open(new InetSocketAddress(address, 0));
                 DatagramSocket client =
@@ -122,9 +121,7 @@ class UdpSocketIT {
         }
     }
 
-    /**
- * A connected client accepts packets only from the address that it queried.
- */
+    /** A connected client accepts packets only from the address that it queried. */
     @ParameterizedTest
     @CsvSource({
         "IPV6, 127.0.0.7",
@@ -137,7 +134,8 @@ class UdpSocketIT {
         InetAddress localAddress = InetAddress.ofLiteral(destination);
         var wildcard = new InetSocketAddress("0.0.0.0", 0);
         int addressFamily = family.equals("IPV4") ? SockaddrCodec.AF_INET : SockaddrCodec.AF_INET6;
-        try (UdpSocket socket = new BatchUdpSocket(LinuxUdpDescriptor.open(wildcard, addressFamily));
+        try (UdpSocket socket =
+                        new BatchUdpSocket(LinuxUdpDescriptor.open(wildcard, addressFamily));
                 DatagramSocket client = new DatagramSocket()) {
             client.setSoTimeout(20_000);
             client.connect(localAddress, socket.address().getPort());
@@ -157,18 +155,14 @@ class UdpSocketIT {
         }
     }
 
-    /**
- * Uses Ethernet's MTU of 1500 bytes.
- */
+    /** Uses Ethernet's MTU of 1500 bytes. */
     @Test
     void fragmentsReplyLargerThanMtu() throws Exception {
         assertThat(runInNetworkNamespace("ip link set lo mtu 1500 up", LargeReplies.class))
                 .isEqualTo(BatchUdpSocket.class.getSimpleName() + ": 3000 1200 3000\n");
     }
 
-    /**
- * Needs a network namespace, because loopback normally has only one IPv6 address.
- */
+    /** Needs a network namespace, because loopback normally has only one IPv6 address. */
     @Test
     void ipv6RepliesComeFromQueriedAddress() throws Exception {
         String addresses =
@@ -178,9 +172,7 @@ class UdpSocketIT {
                 .isEqualTo("/2001:db8:0:0:0:0:0:2 was asked\nab\n");
     }
 
-    /**
- * Runs a main class in a new network namespace and returns its output.
- */
+    /** Runs a main class in a new network namespace and returns its output. */
     private static String runInNetworkNamespace(String setUp, Class<?> program) throws Exception {
         ExternalPrograms.require("bash");
         ExternalPrograms.require("ip");
@@ -203,9 +195,7 @@ class UdpSocketIT {
                 program.getName());
     }
 
-    /**
- * A program that sends a packet between two local addresses and prints the responses.
- */
+    /** A program that sends a packet between two local addresses and prints the responses. */
     static final class ReplyFromSecondAddress {
         public static void main(String[] arguments) throws IOException {
             var from = new InetSocketAddress("2001:db8::1", 0);
@@ -224,9 +214,7 @@ class UdpSocketIT {
         }
     }
 
-    /**
- * A program that sends large and small responses to itself and prints the received sizes.
- */
+    /** A program that sends large and small responses to itself and prints the received sizes. */
     static final class LargeReplies {
         public static void main(String[] arguments) throws IOException {
             try (UdpSocket socket = UdpSocket.open(ANY_PORT);
@@ -271,7 +259,8 @@ class UdpSocketIT {
     @EnumSource
     void closeWakesBlockedReceiver(SocketKind kind) throws Exception {
         UdpSocket socket = kind.open(ANY_PORT);
-        AtomicReference<Throwable> failure = new AtomicReference<>(new AssertionError("receive did not throw"));
+        AtomicReference<Throwable> failure =
+                new AtomicReference<>(new AssertionError("receive did not throw"));
         Thread reader =
                 Thread.ofPlatform()
                         .daemon()

@@ -108,7 +108,9 @@ class GoTemplateTest {
 
     @Test
     void detectsConstantTemplate() {
-        assertThat(GoTemplate.compile("a", GoTemplateFunctions.BUILT_IN).constantOutput()).contains("a");
-        assertThat(GoTemplate.compile("{{ .Name }}", GoTemplateFunctions.BUILT_IN).constantOutput()).isEmpty();
+        assertThat(GoTemplate.compile("a", GoTemplateFunctions.BUILT_IN).constantOutput())
+                .contains("a");
+        assertThat(GoTemplate.compile("{{ .Name }}", GoTemplateFunctions.BUILT_IN).constantOutput())
+                .isEmpty();
     }
 }

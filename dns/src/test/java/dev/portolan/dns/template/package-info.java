@@ -1,6 +1,4 @@
-/**
- * Tests of Go template parsing and execution.
- */
+/** Tests of Go template parsing and execution. */
 @NullMarked
 package dev.portolan.dns.template;
 

@@ -21,9 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Tests the decoder and the encoder against dnsjava.
- */
+/** Tests the decoder and the encoder against dnsjava. */
 class DnsWireFormatTest {
     private static final DomainName NAME = DomainName.parse("cart.boutique.svc.clusterset.local.");
 
@@ -123,9 +121,7 @@ class DnsWireFormatTest {
         assertThat(Arrays.copyOf(encoder.buffer(), again)).isEqualTo(before);
     }
 
-    /**
- * Stale bytes from an earlier message can look like a suffix of the name being written.
- */
+    /** Stale bytes from an earlier message can look like a suffix of the name being written. */
     @Test
     void doesNotCompressNameAgainstItself() {
         var encoder = new ReplyEncoder();
@@ -156,7 +152,8 @@ class DnsWireFormatTest {
         int messages = 0;
         while (received.size() < records.size()) {
             int length =
-                    encoder.encodeTransferPart(Query.of(NAME, RecordType.AXFR), reply, received.size());
+                    encoder.encodeTransferPart(
+                            Query.of(NAME, RecordType.AXFR), reply, received.size());
             Message message = new Message(Arrays.copyOf(encoder.buffer(), length));
             assertThat(message.getSection(Section.ANSWER)).hasSize(encoder.answerCount());
             assertThat(message.getHeader().getFlag(org.xbill.DNS.Flags.TC)).isFalse();

@@ -1,6 +1,4 @@
-/**
- * Tests of the DNS wire format.
- */
+/** Tests of the DNS wire format. */
 @NullMarked
 package dev.portolan.dns.wire;
 

@@ -17,9 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Checks DNAME substitution and alias loops against CoreDNS's test tables.
- */
+/** Checks DNAME substitution and alias loops against CoreDNS's test tables. */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class AliasConformanceTest {
     static List<JsonNode> substitutions() {

@@ -12,9 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Tests the error messages for common mistakes in zone files.
- */
+/** Tests the error messages for common mistakes in zone files. */
 class BadZoneFileTest {
     private static final String SOA = "@ 60 IN SOA ns hostmaster 1 2 3 4 5\n";
 
@@ -57,6 +55,7 @@ class BadZoneFileTest {
 
     private void read(String text) throws IOException {
         ZoneFile.read(
-                Files.writeString(directory.resolve("zone"), text), DomainName.parse("example.org."));
+                Files.writeString(directory.resolve("zone"), text),
+                DomainName.parse("example.org."));
     }
 }

@@ -19,15 +19,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/**
- * Tests the zone differences and history that IXFR uses (RFC 1995).
- */
+/** Tests the zone differences and history that IXFR uses (RFC 1995). */
 class ZoneChangeTest {
     private static final DomainName ORIGIN = DomainName.parse("example.org.");
 
     @Test
     void ixfrDelimitsChangesWithSoaRecords() throws IOException {
-        Zone third = zone(3, 1, 2, 4, 5, 6, 7, 8, 9).withHistoryFrom(second().withHistoryFrom(first()));
+        Zone third =
+                zone(3, 1, 2, 4, 5, 6, 7, 8, 9).withHistoryFrom(second().withHistoryFrom(first()));
 
         assertThat(third.changesSince(1).orElseThrow().stream().map(ZoneChangeTest::text))
                 .containsExactly("=3", "=1", "10.0.0.3", "=2", "=2", "=3", "10.0.0.9", "=3");

@@ -17,9 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * Tests the zone lookups and invalid zones that the conformance cases do not cover.
- */
+/** Tests the zone lookups and invalid zones that the conformance cases do not cover. */
 class ZoneTest {
     private static final DomainName ORIGIN = DomainName.parse("example.org.");
     private static final String ZONE =
@@ -70,9 +68,7 @@ class ZoneTest {
                 .isEqualTo(types);
     }
 
-    /**
- * The examples are from RFC 6672, table 1.
- */
+    /** The examples are from RFC 6672, table 1. */
     @ParameterizedTest
     @CsvSource({
         "com.,              example.com.,   example.net.,   ''",
@@ -84,8 +80,7 @@ class ZoneTest {
         "cyc.example.com.,  example.com.,   c.example.com., cyc.c.example.com.",
         "shortloop.x.x.,    x.,             .,              shortloop.x.",
     })
-    void dnameReplacesSuffixOfSubdomains(
-            String name, String owner, String target, String result) {
+    void dnameReplacesSuffixOfSubdomains(String name, String owner, String target, String result) {
         assertThat(
                         DnameSubstitution.apply(
                                         DomainName.parse(name),

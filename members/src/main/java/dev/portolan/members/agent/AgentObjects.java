@@ -6,15 +6,14 @@ import dev.portolan.model.resource.ResourceType;
 
 /** The objects inside a member through which its agent and the control cluster communicate. */
 public final class AgentObjects {
-    /**
- * The heartbeat Lease, which the agent renews.
- */
+    /** The heartbeat Lease, which the agent renews. */
     public static final ResourceKey HEARTBEAT =
             new ResourceKey(ResourceType.LEASES, Namespace.SYSTEM, "portolan-agent");
 
     /**
- * The ConfigMap that the agent writes, with the keys {@link #LATENCY_KEY}, {@link #UNREACHABLE_KEY} and {@link #STATUS_KEY}.
- */
+     * The ConfigMap that the agent writes, with the keys {@link #LATENCY_KEY}, {@link
+     * #UNREACHABLE_KEY} and {@link #STATUS_KEY}.
+     */
     public static final ResourceKey REPORT =
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-agent");
 
@@ -22,18 +21,14 @@ public final class AgentObjects {
     public static final ResourceKey SERVICE =
             new ResourceKey(ResourceType.SERVICES, Namespace.SYSTEM, "portolan-agent");
 
-    /**
- * The ConfigMap that the control cluster writes, with the key {@link #PEERS_KEY}.
- */
+    /** The ConfigMap that the control cluster writes, with the key {@link #PEERS_KEY}. */
     public static final ResourceKey PEERS =
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-peers");
 
     /** A JSON list of {@link dev.portolan.model.cluster.LatencySample}. */
     public static final String LATENCY_KEY = "latency.json";
 
-    /**
- * A JSON list of the names of members that do not respond to probes.
- */
+    /** A JSON list of the names of members that do not respond to probes. */
     public static final String UNREACHABLE_KEY = "unreachable.json";
 
     /** An {@link dev.portolan.model.cluster.AgentStatus} as JSON. */

@@ -5,13 +5,9 @@ package dev.portolan.members.agent;
  */
 @FunctionalInterface
 public interface AgentPauseGate {
-    /**
- * A gate that never pauses the agent.
- */
+    /** A gate that never pauses the agent. */
     AgentPauseGate OPEN = () -> {};
 
-    /**
- * Blocks while the agent is paused.
- */
+    /** Blocks while the agent is paused. */
     void awaitRunning() throws InterruptedException;
 }

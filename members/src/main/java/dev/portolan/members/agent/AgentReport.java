@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /**
  * The content of an agent's report ConfigMap.
+ *
  * @param latency the round-trip times to other members
  * @param unreachable the members that do not respond to probes
  * @param agent the agent's probe address and the result of its DNS check

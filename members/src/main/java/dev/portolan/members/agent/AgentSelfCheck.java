@@ -65,8 +65,9 @@ public final class AgentSelfCheck {
     }
 
     /**
- * Returns the reason why the lookup fails, or an empty string. The text is stable across retries, because each change is a write to the replicated log.
- */
+     * Returns the reason why the lookup fails, or an empty string. The text is stable across
+     * retries, because each change is a write to the replicated log.
+     */
     private String dnsError() throws InterruptedException {
         try {
             List<String> records =
@@ -74,7 +75,10 @@ public final class AgentSelfCheck {
             return records.isEmpty() ? "the cluster DNS has no record " + VERSION_RECORD : "";
         } catch (IOException e) {
             return e.getCause() instanceof DnsException dnsFailure
-                    ? "the cluster DNS answers " + dnsFailure.code().name() + " for " + VERSION_RECORD
+                    ? "the cluster DNS answers "
+                            + dnsFailure.code().name()
+                            + " for "
+                            + VERSION_RECORD
                     : "the cluster DNS does not answer for " + VERSION_RECORD;
         }
     }

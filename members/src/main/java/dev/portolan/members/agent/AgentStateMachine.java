@@ -15,12 +15,14 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * The state machine of the member agent, which schedules heartbeats, latency probes and reports. Pure: {@link MemberAgent} executes its effects.
+ * The state machine of the member agent, which schedules heartbeats, latency probes and reports.
+ * Pure: {@link MemberAgent} executes its effects.
  */
 final class AgentStateMachine {
     /**
- * The age, in probe cycles, at which a sample is no longer reported because the peer has stopped responding.
- */
+     * The age, in probe cycles, at which a sample is no longer reported because the peer has
+     * stopped responding.
+     */
     private static final int MAX_SAMPLE_AGE_PROBES = 20;
 
     private final AgentTiming timing;
@@ -30,12 +32,13 @@ final class AgentStateMachine {
     }
 
     /**
- * The agent's state between steps.
- * @param probeDue the time of each peer's next probe
- * @param probesInFlight the peers with a probe in flight
- * @param reachability the reachability of each peer
- * @param lastReport the last report that was written
- */
+     * The agent's state between steps.
+     *
+     * @param probeDue the time of each peer's next probe
+     * @param probesInFlight the peers with a probe in flight
+     * @param reachability the reachability of each peer
+     * @param lastReport the last report that was written
+     */
     record State(
             Map<ClusterName, LatencyPeer> peers,
             Map<ClusterName, LatencyWindow> windows,
@@ -56,7 +59,15 @@ final class AgentStateMachine {
 
         State withReportDue(Instant at) {
             return new State(
-                    peers, windows, probeDue, probesInFlight, heartbeatDue, peersDue, at, reachability, lastReport);
+                    peers,
+                    windows,
+                    probeDue,
+                    probesInFlight,
+                    heartbeatDue,
+                    peersDue,
+                    at,
+                    reachability,
+                    lastReport);
         }
 
         static State initial(Instant now) {
@@ -102,15 +113,28 @@ final class AgentStateMachine {
     Transition step(State state, Input input, Instant now) {
         return switch (input) {
             case Tick() -> tick(state, now);
-            case PeersRead(List<LatencyPeer> peers) -> new Transition(withPeers(state, peers, now), List.of());
+            case PeersRead(List<LatencyPeer> peers) ->
+                    new Transition(withPeers(state, peers, now), List.of());
             case ProbeSucceeded(ClusterName peer, double roundTripMillis) ->
                     new Transition(recordLatency(state, peer, roundTripMillis, now), List.of());
             case ProbeFailed(ClusterName peer) ->
                     new Transition(
-                            completeProbe(state, peer, state.windows(), reachability -> reachability.afterProbe(false), now),
+                            completeProbe(
+                                    state,
+                                    peer,
+                                    state.windows(),
+                                    reachability -> reachability.afterProbe(false),
+                                    now),
                             List.of());
             case ProbeInconclusive(ClusterName peer) ->
-                    new Transition(completeProbe(state, peer, state.windows(), reachability -> reachability, now), List.of());
+                    new Transition(
+                            completeProbe(
+                                    state,
+                                    peer,
+                                    state.windows(),
+                                    reachability -> reachability,
+                                    now),
+                            List.of());
             case ReportWritten(AgentReport report) ->
                     new Transition(
                             new State(
@@ -171,10 +195,13 @@ final class AgentStateMachine {
     }
 
     /**
- * Returns the shorter interval at which the peer list is read while it is empty or unreadable, as it is just after joining.
- */
+     * Returns the shorter interval at which the peer list is read while it is empty or unreadable,
+     * as it is just after joining.
+     */
     private Duration peerRetryInterval() {
-        return timing.peerRefreshInterval().compareTo(timing.probeInterval()) < 0 ? timing.peerRefreshInterval() : timing.probeInterval();
+        return timing.peerRefreshInterval().compareTo(timing.probeInterval()) < 0
+                ? timing.peerRefreshInterval()
+                : timing.probeInterval();
     }
 
     private State withPeers(State state, List<LatencyPeer> peers, Instant now) {
@@ -199,7 +226,8 @@ final class AgentStateMachine {
                 state.lastReport());
     }
 
-    private State recordLatency(State state, ClusterName peer, double roundTripMillis, Instant now) {
+    private State recordLatency(
+            State state, ClusterName peer, double roundTripMillis, Instant now) {
         Map<ClusterName, LatencyWindow> windows = new HashMap<>(state.windows());
         if (state.peers().containsKey(peer)) {
             windows.merge(
@@ -207,12 +235,14 @@ final class AgentStateMachine {
                     LatencyWindow.empty(timing.windowSize()).plus(roundTripMillis, now),
                     (window, _) -> window.plus(roundTripMillis, now));
         }
-        return completeProbe(state, peer, windows, reachability -> reachability.afterProbe(true), now);
+        return completeProbe(
+                state, peer, windows, reachability -> reachability.afterProbe(true), now);
     }
 
     /**
- * Records the end of a probe. A change of reachability is reported immediately. So is a peer's first measurement, once no other first probe is in flight.
- */
+     * Records the end of a probe. A change of reachability is reported immediately. So is a peer's
+     * first measurement, once no other first probe is in flight.
+     */
     private State completeProbe(
             State state,
             ClusterName peer,
@@ -225,7 +255,8 @@ final class AgentStateMachine {
         probesInFlight.remove(peer);
         Map<ClusterName, PeerReachability> reachability = new HashMap<>(state.reachability());
         if (state.peers().containsKey(peer)) {
-            reachability.put(peer, outcome.apply(reachability.getOrDefault(peer, PeerReachability.UNKNOWN)));
+            reachability.put(
+                    peer, outcome.apply(reachability.getOrDefault(peer, PeerReachability.UNKNOWN)));
         }
         State after =
                 new State(
@@ -251,7 +282,8 @@ final class AgentStateMachine {
         Set<ClusterName> reportedPeers = new HashSet<>();
         state.lastReport().latency().forEach(sample -> reportedPeers.add(sample.to()));
         return !reportedPeers.containsAll(state.windows().keySet())
-                && samples(state, now).stream().anyMatch(sample -> !reportedPeers.contains(sample.to()));
+                && samples(state, now).stream()
+                        .anyMatch(sample -> !reportedPeers.contains(sample.to()));
     }
 
     private static List<ClusterName> unreachablePeers(State state) {
@@ -274,12 +306,15 @@ final class AgentStateMachine {
     }
 
     private Duration maxSampleAge() {
-        return timing.probeInterval().plus(timing.requestTimeout()).multipliedBy(MAX_SAMPLE_AGE_PROBES);
+        return timing.probeInterval()
+                .plus(timing.requestTimeout())
+                .multipliedBy(MAX_SAMPLE_AGE_PROBES);
     }
 
     /**
- * Returns true for any difference, even jitter. The report is stored only in the member, and its timestamps show that probing continues.
- */
+     * Returns true for any difference, even jitter. The report is stored only in the member, and
+     * its timestamps show that probing continues.
+     */
     private static boolean hasChanged(AgentReport before, AgentReport current) {
         return !before.equals(current);
     }

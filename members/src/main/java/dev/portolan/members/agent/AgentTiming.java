@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * The intervals and timeouts of the member agent.
+ *
  * @param heartbeatInterval the time between renewals of the Lease
  * @param probeInterval the time between probes of one peer
  * @param reportInterval the time between checks for a changed report
@@ -27,9 +28,7 @@ public record AgentTiming(
                     Duration.ofSeconds(5),
                     31);
 
-    /**
- * Short intervals for the demo, which show a latency change within seconds.
- */
+    /** Short intervals for the demo, which show a latency change within seconds. */
     public static final AgentTiming DEMO =
             new AgentTiming(
                     Duration.ofMillis(500),

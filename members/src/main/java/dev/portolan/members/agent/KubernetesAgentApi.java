@@ -20,9 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The {@link MemberAgentApi} that uses the Kubernetes API of the agent's own member cluster.
- */
+/** The {@link MemberAgentApi} that uses the Kubernetes API of the agent's own member cluster. */
 public final class KubernetesAgentApi implements MemberAgentApi {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesAgentApi.class);
     private static final String FIELD_MANAGER = "portolan-agent";
@@ -32,8 +30,8 @@ public final class KubernetesAgentApi implements MemberAgentApi {
     private final MemberConnection connection;
 
     /**
- * @param connection the connection to the agent's own cluster; the caller closes it
- */
+     * @param connection the connection to the agent's own cluster; the caller closes it
+     */
     public KubernetesAgentApi(MemberConnection connection) {
         this.self = connection.member();
         this.connection = connection;
@@ -54,7 +52,10 @@ public final class KubernetesAgentApi implements MemberAgentApi {
         MemberApi.Response response =
                 connection
                         .api()
-                        .get(collectionPath("api/v1", AgentObjects.PEERS) + "/" + AgentObjects.PEERS.name());
+                        .get(
+                                collectionPath("api/v1", AgentObjects.PEERS)
+                                        + "/"
+                                        + AgentObjects.PEERS.name());
         if (response.code() == 404) {
             return List.of();
         }
@@ -63,8 +64,8 @@ public final class KubernetesAgentApi implements MemberAgentApi {
     }
 
     /**
- * Parses {@code peers.json} and omits {@code self}. Parsing stops at the first invalid entry.
- */
+     * Parses {@code peers.json} and omits {@code self}. Parsing stops at the first invalid entry.
+     */
     static List<LatencyPeer> parsePeers(String json, ClusterName self) {
         List<LatencyPeer> peers = new ArrayList<>();
         try {
@@ -90,8 +91,9 @@ public final class KubernetesAgentApi implements MemberAgentApi {
     }
 
     /**
- * Writes the status under a separate field manager, so that the apply does not remove the probe results.
- */
+     * Writes the status under a separate field manager, so that the apply does not remove the probe
+     * results.
+     */
     void writeStatus(AgentStatus status) {
         ObjectNode object = newObject("v1", "ConfigMap", AgentObjects.REPORT);
         object.withObject("/data").put(AgentObjects.STATUS_KEY, Json.tree(status).toString());
@@ -112,7 +114,12 @@ public final class KubernetesAgentApi implements MemberAgentApi {
     }
 
     private void apply(String prefix, ResourceKey key, ObjectNode object, String fieldManager) {
-        String path = collectionPath(prefix, key) + "/" + key.name() + "?force=true&fieldManager=" + fieldManager;
+        String path =
+                collectionPath(prefix, key)
+                        + "/"
+                        + key.name()
+                        + "?force=true&fieldManager="
+                        + fieldManager;
         connection
                 .api()
                 .requireSuccess(
@@ -139,9 +146,7 @@ public final class KubernetesAgentApi implements MemberAgentApi {
         return object;
     }
 
-    /**
- * Formats a Kubernetes MicroTime, which always has six fractional digits.
- */
+    /** Formats a Kubernetes MicroTime, which always has six fractional digits. */
     private static String formatMicroTime(Instant now) {
         Instant micros = now.truncatedTo(ChronoUnit.MICROS);
         return java.time.format.DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'")

@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * The target of latency probes in another member cluster: one entry of {@code peers.json}.
+ *
  * @param address an IP address
  * @param port an HTTP port; any response to {@code GET /healthz} is a success
  * @param agent true if the target is the member's agent, false if it is its gateway
@@ -25,8 +26,9 @@ public record LatencyPeer(ClusterName name, String address, int port, boolean ag
     }
 
     /**
- * Returns the member's gateway, or else its agent. A dead agent in a Ready member is not returned, because failed probes would be mistaken for a network fault.
- */
+     * Returns the member's gateway, or else its agent. A dead agent in a Ready member is not
+     * returned, because failed probes would be mistaken for a network fault.
+     */
     public static Optional<LatencyPeer> of(MemberCluster member) {
         return member.spec()
                 .gateway()

@@ -13,7 +13,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * The heartbeat and latency probe loop of a member cluster's agent. It drives {@link AgentStateMachine} on a virtual thread until {@link #close}, and survives failures of the API server and of peers.
+ * The heartbeat and latency probe loop of a member cluster's agent. It drives {@link
+ * AgentStateMachine} on a virtual thread until {@link #close}, and survives failures of the API
+ * server and of peers.
  */
 public final class MemberAgent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAgent.class);
@@ -70,7 +72,8 @@ public final class MemberAgent implements AutoCloseable {
                 probeResults.drainTo(pending);
                 pending.add(new AgentStateMachine.Tick());
                 while (!pending.isEmpty()) {
-                    AgentStateMachine.Transition transition = stateMachine.step(state, pending.remove(), clock.instant());
+                    AgentStateMachine.Transition transition =
+                            stateMachine.step(state, pending.remove(), clock.instant());
                     state = transition.state();
                     transition.effects().forEach(effect -> execute(effect, pending));
                 }
@@ -81,17 +84,20 @@ public final class MemberAgent implements AutoCloseable {
         }
     }
 
-    private void execute(AgentStateMachine.Effect effect, ArrayDeque<AgentStateMachine.Input> results) {
+    private void execute(
+            AgentStateMachine.Effect effect, ArrayDeque<AgentStateMachine.Input> results) {
         try {
             switch (effect) {
                 case AgentStateMachine.RenewHeartbeat() -> api.renewHeartbeat(clock.instant());
-                case AgentStateMachine.ReadPeers() -> results.add(new AgentStateMachine.PeersRead(api.readPeers()));
+                case AgentStateMachine.ReadPeers() ->
+                        results.add(new AgentStateMachine.PeersRead(api.readPeers()));
                 case AgentStateMachine.WriteReport(AgentReport report) -> {
                     api.writeReport(report);
                     results.add(new AgentStateMachine.ReportWritten(report));
                     apiFailures.succeeded();
                 }
-                case AgentStateMachine.Probe(LatencyPeer peer) -> probe.measure(peer).onSuccess(probeResults::add);
+                case AgentStateMachine.Probe(LatencyPeer peer) ->
+                        probe.measure(peer).onSuccess(probeResults::add);
             }
         } catch (MemberException e) {
             apiFailures.failed(e);

@@ -58,7 +58,8 @@ public final class PeerProbe {
                         .putHeader("User-Agent", "portolan-agent");
         return http.request(target)
                 .compose(this::roundTripMillis)
-                .<AgentStateMachine.Input>map(millis -> new AgentStateMachine.ProbeSucceeded(peer.name(), millis))
+                .<AgentStateMachine.Input>map(
+                        millis -> new AgentStateMachine.ProbeSucceeded(peer.name(), millis))
                 .otherwise(failure -> classifyFailure(peer, failure));
     }
 
@@ -70,15 +71,18 @@ public final class PeerProbe {
         return request.send()
                 .compose(response -> {
                     double millis = (System.nanoTime() - sentNanos) / 1e6;
-                    return response.exceptionHandler(PeerProbe::logConnectionError).end().map(millis);
+                    return response.exceptionHandler(PeerProbe::logConnectionError)
+                            .end()
+                            .map(millis);
                 })
                 .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .onFailure(_ -> request.connection().close());
     }
 
     /**
- * Treats a connection that an agent's node refuses as inconclusive. This happens while the agent restarts, and must not move traffic.
- */
+     * Treats a connection that an agent's node refuses as inconclusive. This happens while the
+     * agent restarts, and must not move traffic.
+     */
     private static AgentStateMachine.Input classifyFailure(LatencyPeer peer, Throwable failure) {
         LOG.debug("event=probe-failed peer={} reason=\"{}\"", peer.name(), failure.getMessage());
         boolean refused =

@@ -9,8 +9,10 @@ import java.util.Map;
 
 /**
  * The inputs from which {@link ApplyPlanner} plans the writes to one member cluster. Immutable.
+ *
  * @param storageClasses the mapping from the federation's storage classes to the member's
- * @param derivedObjects the objects that Portolan generates for the member, with federation label and digest
+ * @param derivedObjects the objects that Portolan generates for the member, with federation label
+ *     and digest
  * @param liveObjects the member's objects that this federation manages
  * @param replicaCounts the replica counts of each workload in all Ready members
  * @param adoptionAllowed whether objects of other federations may be adopted
@@ -33,6 +35,13 @@ public record ApplyContext(
 
     ApplyContext withLiveObjects(Map<ResourceKey, Document> newLiveObjects) {
         return new ApplyContext(
-                member, storageClasses, desiredState, derivedObjects, newLiveObjects, replicaCounts, facts, adoptionAllowed);
+                member,
+                storageClasses,
+                desiredState,
+                derivedObjects,
+                newLiveObjects,
+                replicaCounts,
+                facts,
+                adoptionAllowed);
     }
 }

@@ -9,11 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether an apply may overwrite an existing object in a member cluster, based on its owner and revision. Pure.
+ * Decides whether an apply may overwrite an existing object in a member cluster, based on its owner
+ * and revision. Pure.
+ *
  * @param adoptionAllowed whether the MemberCluster allows adopting objects of other federations
  */
-record ApplyGuard(ApplyPlan.Apply apply, boolean adoptionAllowed) implements MemberConnection.WriteGuard {
-    private static final String ADOPTION_HINT = WorkloadAdoption.ANNOTATION + "=true to take it over";
+record ApplyGuard(ApplyPlan.Apply apply, boolean adoptionAllowed)
+        implements MemberConnection.WriteGuard {
+    private static final String ADOPTION_HINT =
+            WorkloadAdoption.ANNOTATION + "=true to take it over";
 
     @Override
     public Optional<String> reasonToRefuse(Document existing) {
@@ -46,8 +50,9 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adoptionAllowed) implements Mem
     }
 
     /**
- * Forces a shared object, such as a Namespace, only if it has the adoption annotation. The federation label alone does not transfer its ownership.
- */
+     * Forces a shared object, such as a Namespace, only if it has the adoption annotation. The
+     * federation label alone does not transfer its ownership.
+     */
     @Override
     public boolean mayForce(Document existing) {
         return !ManagedMetadata.isShared(apply.key()) || WorkloadAdoption.isAllowedBy(existing);
@@ -59,7 +64,10 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adoptionAllowed) implements Mem
                         ManagedMetadata.revision(existing)
                                 .filter(liveRevision -> liveRevision.isAfter(desiredRevision))
                                 .map(liveRevision ->
-                                        "the member has revision " + liveRevision + ", which is newer than " + desiredRevision));
+                                        "the member has revision "
+                                                + liveRevision
+                                                + ", which is newer than "
+                                                + desiredRevision));
     }
 
     /**
@@ -71,7 +79,8 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adoptionAllowed) implements Mem
     public Document retainMemberFields(Document body, Document existing) {
         int replicas = existing.at("spec", "replicas").asInt();
         int share = body.at("spec", "replicas").asInt();
-        boolean shareGrew = share > replicas && share > ManagedMetadata.share(existing).orElse(share);
+        boolean shareGrew =
+                share > replicas && share > ManagedMetadata.share(existing).orElse(share);
         return apply.autoscaled() && replicas > 0 && !shareGrew
                 ? body.edit(root -> root.withObject("/spec").put("replicas", replicas))
                 : body;

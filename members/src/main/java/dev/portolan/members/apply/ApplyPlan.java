@@ -10,11 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The writes that bring one member cluster to its desired state, and the reasons for deferred writes.
+ * The writes that bring one member cluster to its desired state, and the reasons for deferred
+ * writes.
+ *
  * @param applies the objects to apply, in {@link ApplyTier} order
  * @param deletes the objects to delete, in reverse tier order
  * @param waiting the reason for each object whose apply or delete is deferred
- * @param newDriftBaselines for objects last written by an earlier leader, the differing field paths that do not count as drift
+ * @param newDriftBaselines for objects last written by an earlier leader, the differing field paths
+ *     that do not count as drift
  */
 public record ApplyPlan(
         List<Apply> applies,
@@ -31,12 +34,13 @@ public record ApplyPlan(
     }
 
     /**
- * One server-side apply.
- * @param body the manifest, without the term annotation
- * @param reason the text for the log: new, changed, or the drifted paths
- * @param cached the object in the informer cache on which the plan is based
- * @param autoscaled whether an autoscaler in the member owns {@code spec.replicas}
- */
+     * One server-side apply.
+     *
+     * @param body the manifest, without the term annotation
+     * @param reason the text for the log: new, changed, or the drifted paths
+     * @param cached the object in the informer cache on which the plan is based
+     * @param autoscaled whether an autoscaler in the member owns {@code spec.replicas}
+     */
     public record Apply(
             ResourceKey key,
             Document body,

@@ -24,7 +24,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Compares the desired state with a member cluster's objects, and plans the applies and deletes. Deterministic; not thread-safe.
+ * Compares the desired state with a member cluster's objects, and plans the applies and deletes.
+ * Deterministic; not thread-safe.
  */
 final class ApplyPlanner {
     private final FederationUid federation;
@@ -36,9 +37,11 @@ final class ApplyPlanner {
     }
 
     /**
- * Plans one pass.
- * @param driftBaselines for each object, the field paths that the member's API server changed when it was applied; they do not count as drift
- */
+     * Plans one pass.
+     *
+     * @param driftBaselines for each object, the field paths that the member's API server changed
+     *     when it was applied; they do not count as drift
+     */
     ApplyPlan plan(ApplyContext context, Map<ResourceKey, Set<String>> driftBaselines) {
         manifests.startPass();
         Input input = new Input(context, driftBaselines, new HashMap<>());
@@ -80,12 +83,14 @@ final class ApplyPlanner {
                                         drainingNamespaces.add(key.namespace());
                                         waiting.put(
                                                 key,
-                                                "will be removed when its replicas in other members are ready");
+                                                "will be removed when its replicas in other members"
+                                                        + " are ready");
                                         planApplyIfChanged(input, desired, replicas, live)
                                                 .ifPresent(applies::add);
                                     }
                                 }));
-        usedNamespaces.forEach(namespace -> planNamespace(input, namespace).ifPresent(applies::add));
+        usedNamespaces.forEach(
+                namespace -> planNamespace(input, namespace).ifPresent(applies::add));
         input.context()
                 .derivedObjects()
                 .forEach((key, body) ->
@@ -93,8 +98,11 @@ final class ApplyPlanner {
                                 .ifPresent(applies::add));
         for (ResourceKey key : input.context().liveObjects().keySet()) {
             DesiredObject desired = input.context().desiredState().byKey().get(key);
-            boolean placedHere = desired != null && desired.shares().containsKey(input.context().member());
-            if (placedHere || waiting.containsKey(key) || input.context().derivedObjects().containsKey(key)) {
+            boolean placedHere =
+                    desired != null && desired.shares().containsKey(input.context().member());
+            if (placedHere
+                    || waiting.containsKey(key)
+                    || input.context().derivedObjects().containsKey(key)) {
                 continue;
             }
             if (context.desiredState().holds().unreadable().contains(key.namespace())) {
@@ -121,8 +129,9 @@ final class ApplyPlanner {
     }
 
     /**
- * Wraps the planning of one object so that a failure or an oversized namespace only marks it as waiting. Its copy stays, and its Placement shows the reason.
- */
+     * Wraps the planning of one object so that a failure or an oversized namespace only marks it as
+     * waiting. Its copy stays, and its Placement shows the reason.
+     */
     private static BiConsumer<ResourceKey, DesiredObject> isolatingFailures(
             ApplyContext context,
             Map<ResourceKey, String> waiting,
@@ -146,8 +155,8 @@ final class ApplyPlanner {
             Map<ResourceKey, Set<String>> newDriftBaselines) {}
 
     /**
- * Plans the Namespace of propagated objects, if it has labels or annotations to add or remove.
- */
+     * Plans the Namespace of propagated objects, if it has labels or annotations to add or remove.
+     */
     private Optional<ApplyPlan.Apply> planNamespace(Input input, Namespace namespace) {
         ApplyContext context = input.context();
         StoredObject template = context.desiredState().namespaces().get(namespace);
@@ -181,7 +190,8 @@ final class ApplyPlanner {
             Map<ResourceKey, String> waiting) {
         ResourceKey key = desired.key();
         MemberFacts facts = input.context().facts();
-        if (!facts.syncedTypes().contains(key.type()) && !facts.unwatchableTypes().containsKey(key.type())) {
+        if (!facts.syncedTypes().contains(key.type())
+                && !facts.unwatchableTypes().containsKey(key.type())) {
             waiting.put(key, "waits for the initial list of " + key.type() + " from the member");
             return;
         }
@@ -211,11 +221,15 @@ final class ApplyPlanner {
                 live == null
                         ? Optional.empty()
                         : ManagedMetadata.revision(live)
-                                .filter(liveRevision -> liveRevision.isAfter(desired.template().revision()));
+                                .filter(liveRevision ->
+                                        liveRevision.isAfter(desired.template().revision()));
         if (newerRevision.isPresent()) {
             waiting.put(
                     key,
-                    "the member has revision " + newerRevision.get() + ", which is newer than " + desired.template().revision());
+                    "the member has revision "
+                            + newerRevision.get()
+                            + ", which is newer than "
+                            + desired.template().revision());
             return;
         }
         planApplyIfChanged(input, desired, replicas, live).ifPresent(applies::add);
@@ -231,7 +245,10 @@ final class ApplyPlanner {
                         ? desired.shares().getOrDefault(context.member(), replicas)
                         : replicas;
         return planApplyIfChanged(
-                input, desired.key(), manifests.render(desired, context.storageClasses(), manifestReplicas), live);
+                input,
+                desired.key(),
+                manifests.render(desired, context.storageClasses(), manifestReplicas),
+                live);
     }
 
     private static Optional<ApplyPlan.Apply> planApplyIfChanged(
@@ -270,11 +287,14 @@ final class ApplyPlanner {
     }
 
     /**
- * Returns the reason to keep an object that is no longer placed on this member, or empty to delete it.
- */
-    private static Optional<String> reasonToKeepOrphan(Input input, ResourceKey key, Set<Namespace> drainingNamespaces) {
+     * Returns the reason to keep an object that is no longer placed on this member, or empty to
+     * delete it.
+     */
+    private static Optional<String> reasonToKeepOrphan(
+            Input input, ResourceKey key, Set<Namespace> drainingNamespaces) {
         if (ManagedMetadata.isShared(key)) {
-            return Optional.of("is not deleted, because other users of the member may depend on it");
+            return Optional.of(
+                    "is not deleted, because other users of the member may depend on it");
         }
         Document live = input.context().liveObjects().get(key);
         if (live != null && ManagedMetadata.isImport(live)) {

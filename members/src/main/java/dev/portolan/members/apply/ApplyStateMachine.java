@@ -20,7 +20,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The state machine of a {@link ManifestApplier}. It adds per-object backoff to the plan, and remembers recent writes so that a lagging informer cache does not cause them to be repeated. No I/O.
+ * The state machine of a {@link ManifestApplier}. It adds per-object backoff to the plan, and
+ * remembers recent writes so that a lagging informer cache does not cause them to be repeated. No
+ * I/O.
  */
 final class ApplyStateMachine {
     /** Bounds the time for which one namespace's backlog delays the next pass. */
@@ -39,12 +41,14 @@ final class ApplyStateMachine {
     }
 
     /**
- * The applier's state between steps.
- * @param failures the last failure of each object that has not been written since
- * @param waiting the deferred objects of the last plan, with their reasons
- * @param driftBaselines the field paths that do not count as drift; see {@link ApplyPlanner#plan}
- * @param recentWrites the writes that the informer cache may not show yet
- */
+     * The applier's state between steps.
+     *
+     * @param failures the last failure of each object that has not been written since
+     * @param waiting the deferred objects of the last plan, with their reasons
+     * @param driftBaselines the field paths that do not count as drift; see {@link
+     *     ApplyPlanner#plan}
+     * @param recentWrites the writes that the informer cache may not show yet
+     */
     record State(
             Map<ResourceKey, Failure> failures,
             Map<ResourceKey, String> waiting,
@@ -61,19 +65,22 @@ final class ApplyStateMachine {
     }
 
     /**
- * The backoff state of an object whose write failed.
- * @param attempts the number of consecutive failures
- * @param retryAt the earliest retry, unless the manifest changes
- * @param contentDigest the digest of the manifest; empty for a delete
- */
+     * The backoff state of an object whose write failed.
+     *
+     * @param attempts the number of consecutive failures
+     * @param retryAt the earliest retry, unless the manifest changes
+     * @param contentDigest the digest of the manifest; empty for a delete
+     */
     record Failure(int attempts, Instant retryAt, String contentDigest, String message) {}
 
     /**
- * A successful write that overrides the informer cache until the watch delivers it.
- * @param live the object after the write; empty after a delete
- * @param replaced the cached object before the write, needed because a drift repair does not change the digest
- * @param expiresAt the time after which the cache is trusted again in any case
- */
+     * A successful write that overrides the informer cache until the watch delivers it.
+     *
+     * @param live the object after the write; empty after a delete
+     * @param replaced the cached object before the write, needed because a drift repair does not
+     *     change the digest
+     * @param expiresAt the time after which the cache is trusted again in any case
+     */
     record RecentWrite(Optional<Document> live, Optional<Document> replaced, Instant expiresAt) {}
 
     sealed interface Input {}
@@ -101,12 +108,14 @@ final class ApplyStateMachine {
      *
      * @param hasBacklog whether more writes are due than this pass takes
      */
-    record ExecuteWrites(List<ApplyPlan.Apply> applies, List<ResourceKey> deletes, boolean hasBacklog)
+    record ExecuteWrites(
+            List<ApplyPlan.Apply> applies, List<ResourceKey> deletes, boolean hasBacklog)
             implements Effect {}
 
     /**
- * Records a warning event for a failed write. Repeated failures with the same message are reported once.
- */
+     * Records a warning event for a failed write. Repeated failures with the same message are
+     * reported once.
+     */
     record ReportFailure(ResourceKey key, String message) implements Effect {}
 
     record Transition(State state, List<Effect> effects) {}
@@ -123,7 +132,8 @@ final class ApplyStateMachine {
      * Returns the failure of an apply that must not be tried. An object that cannot be watched
      * could never be deleted again, and pods must not start before their namespace has its labels.
      */
-    static Optional<Result> checkPrerequisites(State state, ApplyPlan.Apply apply, ApplyContext context) {
+    static Optional<Result> checkPrerequisites(
+            State state, ApplyPlan.Apply apply, ApplyContext context) {
         ResourceKey key = apply.key();
         Failure namespaceFailure =
                 state.failures()
@@ -138,18 +148,24 @@ final class ApplyStateMachine {
                                                 + key.namespace()
                                                 + ": "
                                                 + failure.message()))
-                .map(message -> new Failed(key, ManagedMetadata.contentDigest(apply.body()), message));
+                .map(message ->
+                        new Failed(key, ManagedMetadata.contentDigest(apply.body()), message));
     }
 
     private Transition reconcile(State state, ApplyContext observed, Instant now) {
         Map<ResourceKey, RecentWrite> recentWrites = new HashMap<>(state.recentWrites());
         recentWrites.entrySet().removeIf(entry -> hasWatchCaughtUp(entry, observed, now));
-        ApplyContext context = observed.withLiveObjects(overlay(observed.liveObjects(), recentWrites));
+        ApplyContext context =
+                observed.withLiveObjects(overlay(observed.liveObjects(), recentWrites));
         ApplyPlan plan = planner.plan(context, state.driftBaselines());
         List<ApplyPlan.Apply> applies =
                 plan.applies().stream()
                         .filter(apply ->
-                                isDue(state, apply.key(), ManagedMetadata.contentDigest(apply.body()), now))
+                                isDue(
+                                        state,
+                                        apply.key(),
+                                        ManagedMetadata.contentDigest(apply.body()),
+                                        now))
                         .toList();
         List<ResourceKey> deletes =
                 plan.deletes().stream().filter(key -> isDue(state, key, "", now)).toList();
@@ -169,14 +185,16 @@ final class ApplyStateMachine {
                 applies.isEmpty() && deletes.isEmpty()
                         ? List.of()
                         : List.of(limitPerNamespace(applies, deletes));
-        return new Transition(new State(failures, plan.waiting(), driftBaselines, recentWrites), effects);
+        return new Transition(
+                new State(failures, plan.waiting(), driftBaselines, recentWrites), effects);
     }
 
     /**
      * Takes the first writes of each namespace, and all cluster-scoped ones, which the others may
      * need.
      */
-    private static ExecuteWrites limitPerNamespace(List<ApplyPlan.Apply> applies, List<ResourceKey> deletes) {
+    private static ExecuteWrites limitPerNamespace(
+            List<ApplyPlan.Apply> applies, List<ResourceKey> deletes) {
         Map<Namespace, Integer> counts = new HashMap<>();
         Predicate<ResourceKey> withinLimit =
                 key ->
@@ -187,14 +205,17 @@ final class ApplyStateMachine {
                 applies.stream().filter(apply -> withinLimit.test(apply.key())).toList();
         List<ResourceKey> selectedDeletes = deletes.stream().filter(withinLimit).toList();
         return new ExecuteWrites(
-                selectedApplies, selectedDeletes, selectedApplies.size() < applies.size() || selectedDeletes.size() < deletes.size());
+                selectedApplies,
+                selectedDeletes,
+                selectedApplies.size() < applies.size() || selectedDeletes.size() < deletes.size());
     }
 
     private static boolean hasWatchCaughtUp(
             Map.Entry<ResourceKey, RecentWrite> entry, ApplyContext observed, Instant now) {
         Optional<Document> cached = Optional.ofNullable(observed.liveObjects().get(entry.getKey()));
         boolean sameContent =
-                cached.map(ManagedMetadata::contentDigest).equals(entry.getValue().live().map(ManagedMetadata::contentDigest))
+                cached.map(ManagedMetadata::contentDigest)
+                                .equals(entry.getValue().live().map(ManagedMetadata::contentDigest))
                         && cached.map(Document::uid)
                                 .equals(entry.getValue().live().map(Document::uid));
         // The status of an import is a second write, which the watch shows later.
@@ -231,7 +252,8 @@ final class ApplyStateMachine {
         Map<ResourceKey, Failure> failures = new HashMap<>(state.failures());
         failures.replaceAll((_, last) -> new Failure(0, now, last.contentDigest(), last.message()));
         return new Transition(
-                new State(failures, state.waiting(), state.driftBaselines(), state.recentWrites()), List.of());
+                new State(failures, state.waiting(), state.driftBaselines(), state.recentWrites()),
+                List.of());
     }
 
     private Transition recordResults(State state, List<Result> results, Instant now) {
@@ -250,13 +272,15 @@ final class ApplyStateMachine {
                     driftBaselines.put(apply.key(), differing);
                     recentWrites.put(
                             apply.key(),
-                            new RecentWrite(Optional.of(live), apply.cached(), now.plus(MAX_WATCH_LAG)));
+                            new RecentWrite(
+                                    Optional.of(live), apply.cached(), now.plus(MAX_WATCH_LAG)));
                 }
                 case Deleted(ResourceKey key) -> {
                     failures.remove(key);
                     recentWrites.put(
                             key,
-                            new RecentWrite(Optional.empty(), Optional.empty(), now.plus(MAX_WATCH_LAG)));
+                            new RecentWrite(
+                                    Optional.empty(), Optional.empty(), now.plus(MAX_WATCH_LAG)));
                 }
                 case Failed(ResourceKey key, String contentDigest, String message) -> {
                     Optional<Failure> before =
@@ -265,14 +289,16 @@ final class ApplyStateMachine {
                     int attempts = before.map(Failure::attempts).orElse(0) + 1;
                     failures.put(
                             key,
-                            new Failure(attempts, now.plus(backoff(attempts)), contentDigest, message));
+                            new Failure(
+                                    attempts, now.plus(backoff(attempts)), contentDigest, message));
                     if (before.filter(last -> last.message().equals(message)).isEmpty()) {
                         effects.add(new ReportFailure(key, message));
                     }
                 }
             }
         }
-        return new Transition(new State(failures, state.waiting(), driftBaselines, recentWrites), effects);
+        return new Transition(
+                new State(failures, state.waiting(), driftBaselines, recentWrites), effects);
     }
 
     private Duration backoff(int attempts) {

@@ -5,7 +5,8 @@ import dev.portolan.model.resource.ResourceType;
 import java.util.Set;
 
 /**
- * The dependency order of resource types. Objects are applied to a member cluster in this order and deleted in reverse.
+ * The dependency order of resource types. Objects are applied to a member cluster in this order and
+ * deleted in reverse.
  */
 enum ApplyTier {
     FOUNDATIONS,

@@ -7,9 +7,12 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 /**
- * Protects the PersistentVolumeClaims of a StatefulSet with {@code whenDeleted: Delete} that is no longer placed on a member. The member's copy is scaled to zero, and deleted only with the template. Pure.
- * 
- * <p>Switching to {@code Retain} before a delete is not enough: Kubernetes updates the owner references only of claims that have a pod.
+ * Protects the PersistentVolumeClaims of a StatefulSet with {@code whenDeleted: Delete} that is no
+ * longer placed on a member. The member's copy is scaled to zero, and deleted only with the
+ * template. Pure.
+ *
+ * <p>Switching to {@code Retain} before a delete is not enough: Kubernetes updates the owner
+ * references only of claims that have a pod.
  */
 public final class ClaimRetention {
     static final String REASON = "is stopped and keeps its claims until the StatefulSet is deleted";
@@ -33,14 +36,16 @@ public final class ClaimRetention {
     }
 
     /**
- * Returns the manifest that scales a copy to zero. It is built from the copy, because the policy and its Placement may be gone.
- */
+     * Returns the manifest that scales a copy to zero. It is built from the copy, because the
+     * policy and its Placement may be gone.
+     */
     static Document stoppedManifest(Document copy, FederationUid federation) {
         Document body =
                 TemplateSanitizer.sanitize(copy)
                         .edit(root -> {
                             root.put("apiVersion", "apps/v1").put("kind", "StatefulSet");
-                            root.withObject("/metadata/annotations").put(STOPPED_ANNOTATION, "true");
+                            root.withObject("/metadata/annotations")
+                                    .put(STOPPED_ANNOTATION, "true");
                             root.withObject("/spec").put("replicas", 0);
                             root.withObject("/spec/" + POLICY_FIELD).put("whenScaled", "Retain");
                         });

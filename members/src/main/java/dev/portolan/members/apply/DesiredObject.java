@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A template (an object stored in the control cluster) and the member clusters to which it must be propagated.
+ * A template (an object stored in the control cluster) and the member clusters to which it must be
+ * propagated.
+ *
  * @param asked the replicas requested across the federation; 0 for objects without pods
  * @param shares the replicas assigned to each target member; 0 for objects without replicas
  */
@@ -40,23 +42,20 @@ public record DesiredObject(StoredObject template, int asked, Map<ClusterName, I
         return ManagedMetadata.revision(copy).filter(template.created()::isAfter).isPresent();
     }
 
-    /**
- * Returns true if the template is of a type that runs pods.
- */
+    /** Returns true if the template is of a type that runs pods. */
     public boolean isWorkload() {
         return isWorkload(key().type());
     }
 
-    /**
- * Returns true if objects of the type run pods.
- */
+    /** Returns true if objects of the type run pods. */
     public static boolean isWorkload(ResourceType type) {
         return WORKLOAD_TYPES.contains(type);
     }
 
     /**
- * Returns true if the pods mount PersistentVolumeClaims, so that a move must stop the old copy before it starts the new one.
- */
+     * Returns true if the pods mount PersistentVolumeClaims, so that a move must stop the old copy
+     * before it starts the new one.
+     */
     boolean hasSingleWriter() {
         Document content = template.content();
         if (!content.items("spec", "volumeClaimTemplates").isEmpty()) {
@@ -67,8 +66,9 @@ public record DesiredObject(StoredObject template, int asked, Map<ClusterName, I
     }
 
     /**
- * Renders the manifest for a member, with all {@link ManagedMetadata} except the term, which is added on write.
- */
+     * Renders the manifest for a member, with all {@link ManagedMetadata} except the term, which is
+     * added on write.
+     */
     public Document render(StorageClassMap classes, int replicas, FederationUid federation) {
         Document content = classes.applyTo(TemplateSanitizer.sanitize(template.content()));
         Document scaled =

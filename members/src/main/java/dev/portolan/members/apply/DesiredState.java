@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * The objects that all member clusters should have according to the current Placements. Immutable.
+ *
  * @param byKey the placed templates and their dependencies
  * @param templateExists tests whether a template exists, placed or not
  * @param namespaces the Namespace objects of the templates in {@code byKey}
@@ -38,10 +39,9 @@ public record DesiredState(
         namespaces = Map.copyOf(namespaces);
     }
 
-    /**
- * Creates a desired state without Namespace objects or holds.
- */
-    public DesiredState(Map<ResourceKey, DesiredObject> byKey, Predicate<ResourceKey> templateExists) {
+    /** Creates a desired state without Namespace objects or holds. */
+    public DesiredState(
+            Map<ResourceKey, DesiredObject> byKey, Predicate<ResourceKey> templateExists) {
         this(byKey, templateExists, Map.of());
     }
 
@@ -57,9 +57,11 @@ public record DesiredState(
     }
 
     /**
- * Merges the Placements. A template that is both placed and a dependency goes to the union of the members. Templates that no longer exist are skipped.
- * @param definitions the CustomResourceDefinitions stored in the control cluster
- */
+     * Merges the Placements. A template that is both placed and a dependency goes to the union of
+     * the members. Templates that no longer exist are skipped.
+     *
+     * @param definitions the CustomResourceDefinitions stored in the control cluster
+     */
     public static DesiredState of(
             List<Placement> placements,
             List<Document> definitions,
@@ -74,7 +76,8 @@ public record DesiredState(
             templates
                     .apply(workload)
                     .filter(template -> ReservationAnnotation.expiry(template.content()).isEmpty())
-                    .ifPresent(template -> add(byKey, template, requestedReplicas(placement), shares));
+                    .ifPresent(
+                            template -> add(byKey, template, requestedReplicas(placement), shares));
             for (Placement.Dependency dependency : placement.spec().dependencies()) {
                 templates
                         .apply(dependency.key(placement.namespace()))
@@ -95,8 +98,10 @@ public record DesiredState(
     }
 
     /**
- * Returns the replica count that a move must preserve. Unplaced replicas normally keep running on their old member. After a preemption the result is 0, so that only assigned replicas remain.
- */
+     * Returns the replica count that a move must preserve. Unplaced replicas normally keep running
+     * on their old member. After a preemption the result is 0, so that only assigned replicas
+     * remain.
+     */
     private static int requestedReplicas(Placement placement) {
         return placement.status().preempted() > 0 ? 0 : placement.spec().replicas();
     }
@@ -106,9 +111,7 @@ public record DesiredState(
         return byKey.keySet().stream().map(ResourceKey::type).collect(Collectors.toSet());
     }
 
-    /**
- * Returns the key of the template that a Placement refers to.
- */
+    /** Returns the key of the template that a Placement refers to. */
     public static ResourceKey workloadKey(Placement placement, List<Document> definitions) {
         Placement.Target target = placement.spec().workload();
         return new ResourceKey(
@@ -118,8 +121,8 @@ public record DesiredState(
     }
 
     /**
- * Returns the targets of a dependency: the members of its workload, with zero replicas each.
- */
+     * Returns the targets of a dependency: the members of its workload, with zero replicas each.
+     */
     private static Map<ClusterName, Integer> withZeroReplicas(Map<ClusterName, Integer> shares) {
         Map<ClusterName, Integer> targets = new HashMap<>();
         shares.keySet().forEach(cluster -> targets.put(cluster, 0));
@@ -137,9 +140,10 @@ public record DesiredState(
                 (existing, added) -> {
                     Map<ClusterName, Integer> merged = new HashMap<>(existing.shares());
                     added.shares()
-                            .forEach(
-                                    (cluster, replicas) -> merged.merge(cluster, replicas, Math::max));
-                    return new DesiredObject(template, Math.max(existing.asked(), added.asked()), merged);
+                            .forEach((cluster, replicas) ->
+                                    merged.merge(cluster, replicas, Math::max));
+                    return new DesiredObject(
+                            template, Math.max(existing.asked(), added.asked()), merged);
                 });
     }
 }

@@ -12,14 +12,16 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
- * Finds the fields in which a live object in a member cluster differs from the applied manifest. Fields that the manifest does not set are ignored. Pure.
+ * Finds the fields in which a live object in a member cluster differs from the applied manifest.
+ * Fields that the manifest does not set are ignored. Pure.
  */
 final class DriftDetector {
     static final String REPLICAS_PATH = "spec.replicas";
 
     /**
- * Paths that differ without drift: objects are read in the member's preferred API version, and a status update raises the template's revision.
- */
+     * Paths that differ without drift: objects are read in the member's preferred API version, and
+     * a status update raises the template's revision.
+     */
     private static final Set<String> IGNORED_PATHS =
             Set.of("apiVersion", "metadata.annotations." + ManagedMetadata.REVISION);
 
@@ -37,7 +39,8 @@ final class DriftDetector {
 
     /** Returns the paths at which the live object has a value, and a different one. */
     static Set<String> conflictingPaths(Document applied, Document live) {
-        return new DriftDetector((_, liveValue) -> !liveValue.isMissingNode()).collectPaths(applied, live);
+        return new DriftDetector((_, liveValue) -> !liveValue.isMissingNode())
+                .collectPaths(applied, live);
     }
 
     /**
@@ -77,8 +80,9 @@ final class DriftDetector {
     }
 
     /**
- * Compares as text, then as quantities, because API servers normalize {@code 1000m} to {@code 1}.
- */
+     * Compares as text, then as quantities, because API servers normalize {@code 1000m} to {@code
+     * 1}.
+     */
     private static boolean sameScalar(String applied, String live) {
         if (applied.equals(live)) {
             return true;

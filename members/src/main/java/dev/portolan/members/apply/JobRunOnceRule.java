@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules that prevent a propagated Job from running twice when it moves between member clusters or has finished. Pure.
+ * The rules that prevent a propagated Job from running twice when it moves between member clusters
+ * or has finished. Pure.
  */
 final class JobRunOnceRule {
     private JobRunOnceRule() {}

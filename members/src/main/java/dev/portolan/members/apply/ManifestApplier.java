@@ -27,7 +27,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
 /**
- * Applies and deletes objects in one member cluster until it matches the desired state. Writes run concurrently within each {@link ApplyTier}, and failures are retried with backoff. Every write is fenced by the leader's term, which is read just before it. Not thread-safe.
+ * Applies and deletes objects in one member cluster until it matches the desired state. Writes run
+ * concurrently within each {@link ApplyTier}, and failures are retried with backoff. Every write is
+ * fenced by the leader's term, which is read just before it. Not thread-safe.
  */
 public final class ManifestApplier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ManifestApplier.class);
@@ -48,8 +50,8 @@ public final class ManifestApplier implements AutoCloseable {
     private Map<ResourceKey, String> reportedAutoscalers = Map.of();
 
     /**
- * A sink for events about propagated objects. An event is repeated only if its message changes.
- */
+     * A sink for events about propagated objects. An event is repeated only if its message changes.
+     */
     public interface EventRecorder {
         void record(ResourceKey key, EventSink.Severity severity, String reason, String message);
     }
@@ -71,12 +73,14 @@ public final class ManifestApplier implements AutoCloseable {
     }
 
     /**
- * Runs one pass and waits for its writes.
- * @return the reason for each object whose write failed or is deferred
- * @throws InterruptedException if the thread is interrupted while waiting
- */
+     * Runs one pass and waits for its writes.
+     *
+     * @return the reason for each object whose write failed or is deferred
+     * @throws InterruptedException if the thread is interrupted while waiting
+     */
     public Map<ResourceKey, String> reconcile(ApplyContext context) throws InterruptedException {
-        if (context.adoptionAllowed() != adoptionWasAllowed || !context.facts().syncedTypes().equals(lastFacts.syncedTypes())) {
+        if (context.adoptionAllowed() != adoptionWasAllowed
+                || !context.facts().syncedTypes().equals(lastFacts.syncedTypes())) {
             handle(new ApplyStateMachine.RetryNow(), context);
         }
         adoptionWasAllowed = context.adoptionAllowed();
@@ -89,9 +93,7 @@ public final class ManifestApplier implements AutoCloseable {
         return problems;
     }
 
-    /**
- * Returns true if a failed write is waiting for a retry.
- */
+    /** Returns true if a failed write is waiting for a retry. */
     public boolean hasFailures() {
         return !state.failures().isEmpty();
     }
@@ -118,7 +120,8 @@ public final class ManifestApplier implements AutoCloseable {
         reportedAutoscalers = current;
     }
 
-    private void handle(ApplyStateMachine.Input input, ApplyContext context) throws InterruptedException {
+    private void handle(ApplyStateMachine.Input input, ApplyContext context)
+            throws InterruptedException {
         ApplyStateMachine.Transition transition = stateMachine.step(state, input, clock.instant());
         state = transition.state();
         for (ApplyStateMachine.Effect effect : transition.effects()) {
@@ -130,13 +133,15 @@ public final class ManifestApplier implements AutoCloseable {
         }
     }
 
-    private void execute(ApplyStateMachine.ExecuteWrites plan, ApplyContext context) throws InterruptedException {
+    private void execute(ApplyStateMachine.ExecuteWrites plan, ApplyContext context)
+            throws InterruptedException {
         hasBacklog = plan.hasBacklog();
         for (ApplyTier tier : ApplyTier.values()) {
             List<Callable<ApplyStateMachine.Result>> calls = new ArrayList<>();
             for (ApplyPlan.Apply apply : plan.applies()) {
                 if (ApplyTier.of(apply.key().type()) == tier) {
-                    Optional<ApplyStateMachine.Result> blocked = ApplyStateMachine.checkPrerequisites(state, apply, context);
+                    Optional<ApplyStateMachine.Result> blocked =
+                            ApplyStateMachine.checkPrerequisites(state, apply, context);
                     calls.add(() -> blocked.orElseGet(() -> apply(apply, context)));
                 }
             }
@@ -151,7 +156,8 @@ public final class ManifestApplier implements AutoCloseable {
         }
     }
 
-    private void runConcurrently(List<Callable<ApplyStateMachine.Result>> calls, ApplyContext context)
+    private void runConcurrently(
+            List<Callable<ApplyStateMachine.Result>> calls, ApplyContext context)
             throws InterruptedException {
         if (calls.isEmpty()) {
             return;
@@ -185,7 +191,8 @@ public final class ManifestApplier implements AutoCloseable {
         try {
             Optional<Term> term = leadership.leaderTerm();
             if (term.isEmpty()) {
-                return new ApplyStateMachine.Failed(apply.key(), contentDigest, "this control node is no longer the leader");
+                return new ApplyStateMachine.Failed(
+                        apply.key(), contentDigest, "this control node is no longer the leader");
             }
             Document live =
                     connection.apply(
@@ -200,7 +207,8 @@ public final class ManifestApplier implements AutoCloseable {
                     apply.reason());
             return new ApplyStateMachine.Applied(apply, live);
         } catch (RuntimeException e) {
-            return new ApplyStateMachine.Failed(apply.key(), contentDigest, String.valueOf(e.getMessage()));
+            return new ApplyStateMachine.Failed(
+                    apply.key(), contentDigest, String.valueOf(e.getMessage()));
         }
     }
 
@@ -208,7 +216,8 @@ public final class ManifestApplier implements AutoCloseable {
         try {
             Optional<Term> term = leadership.leaderTerm();
             if (term.isEmpty()) {
-                return new ApplyStateMachine.Failed(key, "", "this control node is no longer the leader");
+                return new ApplyStateMachine.Failed(
+                        key, "", "this control node is no longer the leader");
             }
             connection.delete(key, term.get(), existing -> reasonToKeep(key, existing, context));
             LOG.info("event=deleted member={} object=\"{}\"", connection.member(), key);
@@ -218,7 +227,8 @@ public final class ManifestApplier implements AutoCloseable {
         }
     }
 
-    private Optional<String> reasonToKeep(ResourceKey key, Document existing, ApplyContext context) {
+    private Optional<String> reasonToKeep(
+            ResourceKey key, Document existing, ApplyContext context) {
         if (!ManagedMetadata.isManagedBy(existing, federation)) {
             return Optional.of("is no longer managed by this federation");
         }

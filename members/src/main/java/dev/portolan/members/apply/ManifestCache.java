@@ -9,16 +9,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A cache of the manifests rendered from templates. Rendering takes five deep copies and a SHA-256, and every pass needs the digest of every object. Not thread-safe.
+ * A cache of the manifests rendered from templates. Rendering takes five deep copies and a SHA-256,
+ * and every pass needs the digest of every object. Not thread-safe.
  */
 public final class ManifestCache {
     private final FederationUid federation;
     private Map<CacheKey, Rendered> current = new HashMap<>();
     private Map<CacheKey, Rendered> previous = new HashMap<>();
 
-    /**
- * Comparable, so that {@code HashMap} stays fast if the hash codes of names collide.
- */
+    /** Comparable, so that {@code HashMap} stays fast if the hash codes of names collide. */
     private record CacheKey(ResourceKey key, Map<String, String> storageClasses, int replicas)
             implements Comparable<CacheKey> {
         @Override
@@ -40,9 +39,11 @@ public final class ManifestCache {
     }
 
     /**
- * Returns the result of {@link DesiredObject#render}, from the cache if the template is unchanged.
- */
-    public Document render(DesiredObject desired, Map<String, String> storageClasses, int replicas) {
+     * Returns the result of {@link DesiredObject#render}, from the cache if the template is
+     * unchanged.
+     */
+    public Document render(
+            DesiredObject desired, Map<String, String> storageClasses, int replicas) {
         var cacheKey = new CacheKey(desired.key(), storageClasses, replicas);
         Rendered cached =
                 current.containsKey(cacheKey) ? current.get(cacheKey) : previous.get(cacheKey);
@@ -50,7 +51,8 @@ public final class ManifestCache {
             cached =
                     new Rendered(
                             desired.template(),
-                            desired.render(new StorageClassMap(storageClasses), replicas, federation));
+                            desired.render(
+                                    new StorageClassMap(storageClasses), replicas, federation));
         }
         current.put(cacheKey, cached);
         return cached.body();

@@ -11,8 +11,10 @@ import java.util.Set;
 /**
  * Observations of one member that limit what may be applied to it.
  *
- * @param syncedTypes types whose informer cache is complete, so that a missing object is really missing
- * @param unwatchableTypes types that cannot be listed, each with the member's message and the remedy
+ * @param syncedTypes types whose informer cache is complete, so that a missing object is really
+ *     missing
+ * @param unwatchableTypes types that cannot be listed, each with the member's message and the
+ *     remedy
  * @param autoscalers the name of the HorizontalPodAutoscaler of each workload that has one
  * @param adoptable replicas of other federations' workloads, as in {@code MemberCluster.status}
  * @param volumeClaims the bound claims, as in {@code MemberCluster.status}

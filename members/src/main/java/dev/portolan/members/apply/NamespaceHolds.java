@@ -8,22 +8,27 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The namespaces in which propagation is suspended. Objects that are already in member clusters stay.
+ * The namespaces in which propagation is suspended. Objects that are already in member clusters
+ * stay.
+ *
  * @param unreadable namespaces with an unreadable Placement; nothing is deleted there
- * @param oversized namespaces whose copies would take too much of the leader's memory; nothing is applied there
+ * @param oversized namespaces whose copies would take too much of the leader's memory; nothing is
+ *     applied there
  */
 public record NamespaceHolds(Set<Namespace> unreadable, Set<Namespace> oversized) {
     public static final NamespaceHolds NONE = new NamespaceHolds(Set.of(), Set.of());
 
-    static final String UNREADABLE_MESSAGE = "stays while a Placement of its namespace is unreadable";
+    static final String UNREADABLE_MESSAGE =
+            "stays while a Placement of its namespace is unreadable";
     static final String OVERSIZED_MESSAGE =
             "is set aside: the namespace's objects, multiplied by their clusters, exceed its share"
                     + " of the control node's memory; place fewer or smaller objects, or raise"
                     + " the Java heap size";
 
     /**
- * The leader holds three JSON trees for each copy: in the applier's and the reporter's manifest caches, and in the informer cache.
- */
+     * The leader holds three JSON trees for each copy: in the applier's and the reporter's manifest
+     * caches, and in the informer cache.
+     */
     private static final int TREES_PER_COPY = 3;
 
     public NamespaceHolds {

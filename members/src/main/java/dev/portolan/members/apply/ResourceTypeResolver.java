@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Maps a kind to its resource type. The plural comes from the kind's CustomResourceDefinition, or else from the convention of built-in kinds ({@code Ingress} to {@code ingresses}, {@code NetworkPolicy} to {@code networkpolicies}).
+ * Maps a kind to its resource type. The plural comes from the kind's CustomResourceDefinition, or
+ * else from the convention of built-in kinds ({@code Ingress} to {@code ingresses}, {@code
+ * NetworkPolicy} to {@code networkpolicies}).
  */
 public final class ResourceTypeResolver {
     public static final ResourceType CRDS =
@@ -16,8 +18,8 @@ public final class ResourceTypeResolver {
     private ResourceTypeResolver() {}
 
     /**
- * @param definitions the CustomResourceDefinitions stored in the control cluster
- */
+     * @param definitions the CustomResourceDefinitions stored in the control cluster
+     */
     public static ResourceType resolve(String apiVersion, String kind, List<Document> definitions) {
         String group = ResourceType.groupOf(apiVersion);
         return definitions.stream()

@@ -9,7 +9,9 @@ import dev.portolan.model.workload.VolumeRequirement;
 import java.util.Map;
 
 /**
- * Translates the federation's storage class names to those of a member cluster, in PersistentVolumeClaims and claim templates. Unmapped names are unchanged. Pure.
+ * Translates the federation's storage class names to those of a member cluster, in
+ * PersistentVolumeClaims and claim templates. Unmapped names are unchanged. Pure.
+ *
  * @param classes the mapping in {@code MemberCluster.spec.storageClasses}
  */
 public record StorageClassMap(Map<String, String> classes) {

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Prepares a template for propagation by removing its status and server-generated metadata. Node ports and volume names are kept, because a stored template has them only if its author set them. Pure.
+ * Prepares a template for propagation by removing its status and server-generated metadata. Node
+ * ports and volume names are kept, because a stored template has them only if its author set them.
+ * Pure.
  */
 final class TemplateSanitizer {
     private static final List<String> SERVER_METADATA =
@@ -90,14 +92,16 @@ final class TemplateSanitizer {
     }
 
     /**
- * Converts {@code stringData} to {@code data} as the API server would, so that a later apply can remove a key.
- */
+     * Converts {@code stringData} to {@code data} as the API server would, so that a later apply
+     * can remove a key.
+     */
     private static void encodeStringData(ObjectNode root) {
         if (!(root.remove("stringData") instanceof ObjectNode stringData)) {
             return;
         }
         ObjectNode data = root.withObject("/data");
-        stringData.properties()
+        stringData
+                .properties()
                 .forEach(entry ->
                         data.put(
                                 entry.getKey(),

@@ -7,16 +7,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Paces the move of a workload between member clusters. The source scales down only as replicas become ready elsewhere, so the total stays at the requested count. Pure.
+ * Paces the move of a workload between member clusters. The source scales down only as replicas
+ * become ready elsewhere, so the total stays at the requested count. Pure.
  */
 public final class WorkloadMoveRule {
     private WorkloadMoveRule() {}
 
     /**
- * Returns the number of replicas that a member should run now. It exceeds the member's share while the replicas of other members are not ready. A workload that writes to volumes drops to its share immediately, because it must not run alongside its replacement.
- * @param copies the current counts in each Ready member
- */
-    public static int replicasToRun(DesiredObject desired, ClusterName member, Map<ClusterName, MemberReplicaCounts> copies) {
+     * Returns the number of replicas that a member should run now. It exceeds the member's share
+     * while the replicas of other members are not ready. A workload that writes to volumes drops to
+     * its share immediately, because it must not run alongside its replacement.
+     *
+     * @param copies the current counts in each Ready member
+     */
+    public static int replicasToRun(
+            DesiredObject desired,
+            ClusterName member,
+            Map<ClusterName, MemberReplicaCounts> copies) {
         int share = desired.shares().getOrDefault(member, 0);
         int current = copies.containsKey(member) ? copies.get(member).replicas() : 0;
         if (current <= share || desired.hasSingleWriter()) {
@@ -34,11 +41,16 @@ public final class WorkloadMoveRule {
     }
 
     /**
- * Returns the member whose copy must stop before a workload that writes to volumes may start on {@code member}.
- * @param copies the current counts in each Ready member; an unreachable member is not waited for, and is fenced by the volume's epoch instead
- */
+     * Returns the member whose copy must stop before a workload that writes to volumes may start on
+     * {@code member}.
+     *
+     * @param copies the current counts in each Ready member; an unreachable member is not waited
+     *     for, and is fenced by the volume's epoch instead
+     */
     static Optional<ClusterName> blockingMember(
-            DesiredObject desired, ClusterName member, Map<ClusterName, MemberReplicaCounts> copies) {
+            DesiredObject desired,
+            ClusterName member,
+            Map<ClusterName, MemberReplicaCounts> copies) {
         if (!desired.hasSingleWriter()) {
             return Optional.empty();
         }

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 
 /**
  * The resources that a member cluster's API server serves, according to API discovery.
+ *
  * @param resources in discovery order; a group's preferred version comes first
  */
 public record ApiCatalog(List<Resource> resources) {
@@ -29,8 +30,9 @@ public record ApiCatalog(List<Resource> resources) {
     }
 
     /**
- * The Accept header that requests aggregated discovery (KEP-3352), with plain JSON as the fallback.
- */
+     * The Accept header that requests aggregated discovery (KEP-3352), with plain JSON as the
+     * fallback.
+     */
     static final String AGGREGATED_ACCEPT_HEADER =
             "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,"
                     + "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList,"
@@ -42,9 +44,7 @@ public record ApiCatalog(List<Resource> resources) {
             return type.group().isEmpty() ? version : type.group() + "/" + version;
         }
 
-        /**
- * Returns the URL path of an object, or of the collection if {@code name} is empty.
- */
+        /** Returns the URL path of an object, or of the collection if {@code name} is empty. */
         public String path(String namespace, String name) {
             StringBuilder path =
                     new StringBuilder(type.group().isEmpty() ? "api/" : "apis/")
@@ -69,9 +69,7 @@ public record ApiCatalog(List<Resource> resources) {
                 .replace("%3A", ":");
     }
 
-    /**
- * Parses an {@code APIResourceList}, skipping subresources.
- */
+    /** Parses an {@code APIResourceList}, skipping subresources. */
     public static List<Resource> read(Document list) {
         String groupVersion = list.text("groupVersion");
         int slash = groupVersion.indexOf('/');
@@ -92,16 +90,12 @@ public record ApiCatalog(List<Resource> resources) {
         return resources;
     }
 
-    /**
- * Returns true if the response is an aggregated discovery document.
- */
+    /** Returns true if the response is an aggregated discovery document. */
     static boolean isAggregated(Document response) {
         return response.kind().equals("APIGroupDiscoveryList");
     }
 
-    /**
- * Parses an {@code APIGroupDiscoveryList}, skipping entries that have only subresources.
- */
+    /** Parses an {@code APIGroupDiscoveryList}, skipping entries that have only subresources. */
     static List<Resource> readAggregated(Document list) {
         List<Resource> resources = new ArrayList<>();
         for (JsonNode group : list.items("items")) {
@@ -123,16 +117,12 @@ public record ApiCatalog(List<Resource> resources) {
         return resources;
     }
 
-    /**
- * Returns the preferred version of a resource type.
- */
+    /** Returns the preferred version of a resource type. */
     public Optional<Resource> find(ResourceType type) {
         return resources.stream().filter(resource -> resource.type().equals(type)).findFirst();
     }
 
-    /**
- * Returns the resource that serves objects of this apiVersion and kind.
- */
+    /** Returns the resource that serves objects of this apiVersion and kind. */
     public Optional<Resource> find(String apiVersion, String kind) {
         return resources.stream()
                 .filter(resource ->
@@ -140,27 +130,21 @@ public record ApiCatalog(List<Resource> resources) {
                 .findFirst();
     }
 
-    /**
- * Returns the key of an object, or empty if its kind is not served.
- */
+    /** Returns the key of an object, or empty if its kind is not served. */
     public Optional<ResourceKey> keyOf(Document object) {
         return find(object.apiVersion(), object.kind())
                 .map(resource ->
                         new ResourceKey(resource.type(), object.namespace(), object.name()));
     }
 
-    /**
- * Returns all kinds, as {@code group/version/Kind} ({@code v1/Kind} for the core group).
- */
+    /** Returns all kinds, as {@code group/version/Kind} ({@code v1/Kind} for the core group). */
     public Set<String> kinds() {
         Set<String> kinds = new TreeSet<>();
         resources.forEach(resource -> kinds.add(resource.apiVersion() + "/" + resource.kind()));
         return kinds;
     }
 
-    /**
- * Returns the preferred version of every resource type.
- */
+    /** Returns the preferred version of every resource type. */
     public Map<ResourceType, Resource> preferredVersions() {
         Map<ResourceType, Resource> byType = new LinkedHashMap<>();
         resources.forEach(resource -> byType.putIfAbsent(resource.type(), resource));

@@ -9,13 +9,15 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * A digest of the endpoint, mode and credentials of a member connection, used to detect that it must be reopened. {@code toString} hides the digest, because a short password could be guessed from it.
+ * A digest of the endpoint, mode and credentials of a member connection, used to detect that it
+ * must be reopened. {@code toString} hides the digest, because a short password could be guessed
+ * from it.
  */
 record ConnectionFingerprint(String digest) {
     /**
- * @param member the MemberCluster
- * @param secret its credentials Secret, if that exists
- */
+     * @param member the MemberCluster
+     * @param secret its credentials Secret, if that exists
+     */
     static ConnectionFingerprint of(Document member, Optional<Document> secret) {
         String parts =
                 member.at("spec", "endpoint")

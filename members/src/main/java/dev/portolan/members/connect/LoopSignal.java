@@ -15,10 +15,11 @@ public final class LoopSignal {
     }
 
     /**
- * Waits for the signal and clears it. Returns immediately if it was raised since the last call.
- * @return false on timeout
- * @throws InterruptedException if the thread is interrupted
- */
+     * Waits for the signal and clears it. Returns immediately if it was raised since the last call.
+     *
+     * @return false on timeout
+     * @throws InterruptedException if the thread is interrupted
+     */
     public boolean await(Duration timeout) throws InterruptedException {
         boolean woken = raised.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS);
         raised.drainPermits();

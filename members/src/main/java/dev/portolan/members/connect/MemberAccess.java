@@ -10,7 +10,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The API endpoint and credentials of a member cluster, read from its MemberCluster and the referenced Secret. The Secret has either a {@code kubeconfig} alone, or {@code token} or {@code tls.crt} and {@code tls.key}, with an optional {@code ca.crt}. Pure.
+ * The API endpoint and credentials of a member cluster, read from its MemberCluster and the
+ * referenced Secret. The Secret has either a {@code kubeconfig} alone, or {@code token} or {@code
+ * tls.crt} and {@code tls.key}, with an optional {@code ca.crt}. Pure.
  */
 public record MemberAccess(String endpoint, MemberCredentials credentials) {
     /** The Secret's optional key for the name in the server's certificate. */
@@ -22,26 +24,25 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
     private static final String PRIVATE_KEY = "tls.key";
     private static final String CA_CERTIFICATE = "ca.crt";
 
-    /**
- * The result of parsing a credentials Secret.
- */
+    /** The result of parsing a credentials Secret. */
     sealed interface ParseResult {}
 
-    /**
- * Well-formed credentials. The member may still reject them.
- */
+    /** Well-formed credentials. The member may still reject them. */
     record Usable(MemberAccess access) implements ParseResult {}
 
     /**
- * An invalid Secret.
- * @param message names the invalid key and the fix; never quotes a credential
- */
-    record Unusable(MemberConnectionRegistry.Reason reason, String message) implements ParseResult {}
+     * An invalid Secret.
+     *
+     * @param message names the invalid key and the fix; never quotes a credential
+     */
+    record Unusable(MemberConnectionRegistry.Reason reason, String message)
+            implements ParseResult {}
 
     /**
- * Parses the Secret.
- * @throws IllegalArgumentException if it is invalid; the message names the key
- */
+     * Parses the Secret.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message names the key
+     */
     public static MemberAccess of(MemberCluster.Spec spec, Document secret) {
         return switch (parse(spec, secret)) {
             case Usable(MemberAccess access) -> access;
@@ -49,9 +50,7 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
         };
     }
 
-    /**
- * Parses the Secret and checks it against {@code spec.endpoint}.
- */
+    /** Parses the Secret and checks it against {@code spec.endpoint}. */
     static ParseResult parse(MemberCluster.Spec spec, Document secret) {
         SecretData data = new SecretData(secret);
         boolean hasKubeconfig = data.has(KUBECONFIG);
@@ -75,7 +74,8 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
                 data.value(TOKEN).map(String::strip).filter(text -> !text.isEmpty());
         Optional<String> certificate = data.value(CERTIFICATE);
         Optional<String> key = data.value(PRIVATE_KEY);
-        caCertificate.ifPresent(pem -> Pem.parseCertificates(data.describeKey(CA_CERTIFICATE), pem));
+        caCertificate.ifPresent(
+                pem -> Pem.parseCertificates(data.describeKey(CA_CERTIFICATE), pem));
         certificate.ifPresent(pem -> Pem.parseCertificates(data.describeKey(CERTIFICATE), pem));
         key.ifPresent(pem -> Pem.parsePrivateKey(data.describeKey(PRIVATE_KEY), pem));
         if (certificate.isPresent() != key.isPresent()) {
@@ -84,11 +84,15 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
         }
         if (token.isEmpty() && certificate.isEmpty()) {
             throw new IllegalArgumentException(
-                    data.describe() + " needs the key token, or tls.crt and tls.key, or kubeconfig");
+                    data.describe()
+                            + " needs the key token, or tls.crt and tls.key, or kubeconfig");
         }
         if (endpoint.isEmpty()) {
             throw new IllegalArgumentException(
-                    data.describe() + " has no kubeconfig, and spec.endpoint of the MemberCluster is missing: add a kubeconfig, or set spec.endpoint to a URL such as https://10.0.0.1:6443");
+                    data.describe()
+                            + " has no kubeconfig, and spec.endpoint of the MemberCluster is"
+                            + " missing: add a kubeconfig, or set spec.endpoint to a URL such as"
+                            + " https://10.0.0.1:6443");
         }
         return new MemberAccess(
                 endpoint,
@@ -104,13 +108,18 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
     }
 
     private static MemberAccess fromKubeconfig(String endpoint, SecretData data) {
-        List<String> conflictingKeys = data.presentKeys(TOKEN, CERTIFICATE, PRIVATE_KEY, CA_CERTIFICATE, SERVER_NAME_KEY);
+        List<String> conflictingKeys =
+                data.presentKeys(TOKEN, CERTIFICATE, PRIVATE_KEY, CA_CERTIFICATE, SERVER_NAME_KEY);
         if (!conflictingKeys.isEmpty()) {
             throw new IllegalArgumentException(
-                    data.describeKey(KUBECONFIG) + " cannot be combined with " + String.join(", ", conflictingKeys) + ": remove either the kubeconfig or the other keys");
+                    data.describeKey(KUBECONFIG)
+                            + " cannot be combined with "
+                            + String.join(", ", conflictingKeys)
+                            + ": remove either the kubeconfig or the other keys");
         }
         MemberKubeconfig kubeconfig =
-                MemberKubeconfig.read(data.describeKey(KUBECONFIG), data.value(KUBECONFIG).orElse(""));
+                MemberKubeconfig.read(
+                        data.describeKey(KUBECONFIG), data.value(KUBECONFIG).orElse(""));
         if (!endpoint.isEmpty() && !isSameServer(endpoint, kubeconfig.server())) {
             throw new IllegalArgumentException(
                     data.describeKey(KUBECONFIG)

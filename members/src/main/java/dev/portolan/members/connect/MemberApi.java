@@ -27,7 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * An untyped HTTP client for one member cluster's API server. It uses the transport and credentials of the fabric8 client, and exchanges raw JSON documents. Calls block up to the request timeout. Thread-safe.
+ * An untyped HTTP client for one member cluster's API server. It uses the transport and credentials
+ * of the fabric8 client, and exchanges raw JSON documents. Calls block up to the request timeout.
+ * Thread-safe.
  */
 public final class MemberApi {
     private static final int EXCERPT_BYTES = 120;
@@ -43,17 +45,17 @@ public final class MemberApi {
     }
 
     /**
- * An HTTP response with any status code.
- * @param body the object, or the {@code Status} of an error; a body that is not a JSON object becomes an excerpt in the field {@code message}
- */
+     * An HTTP response with any status code.
+     *
+     * @param body the object, or the {@code Status} of an error; a body that is not a JSON object
+     *     becomes an excerpt in the field {@code message}
+     */
     public record Response(int code, Document body) {
         public boolean isSuccess() {
             return code >= 200 && code < 300;
         }
 
-        /**
- * Returns the server's error message with the HTTP status code.
- */
+        /** Returns the server's error message with the HTTP status code. */
         public String message() {
             String message = body.text("message");
             return message.isEmpty() ? "HTTP " + code : message + " (HTTP " + code + ")";
@@ -61,36 +63,40 @@ public final class MemberApi {
     }
 
     /**
- * Sends a GET request.
- * @throws MemberException UNREACHABLE if no response arrives in time
- */
+     * Sends a GET request.
+     *
+     * @throws MemberException UNREACHABLE if no response arrives in time
+     */
     public Response get(String path) {
         return send("GET", path, null, null);
     }
 
     /**
- * Sends a GET request.
- * @param accept the value of the Accept header
- * @throws MemberException UNREACHABLE if no response arrives in time
- */
+     * Sends a GET request.
+     *
+     * @param accept the value of the Accept header
+     * @throws MemberException UNREACHABLE if no response arrives in time
+     */
     Response get(String path, String accept) {
         return exchange("GET", path, accept, null, null);
     }
 
     /**
- * Sends a request with an optional body.
- * @throws MemberException UNREACHABLE if no response arrives in time
- */
+     * Sends a request with an optional body.
+     *
+     * @throws MemberException UNREACHABLE if no response arrives in time
+     */
     public Response send(
             String method, String path, @Nullable String contentType, @Nullable Document body) {
         return exchange(method, path, "application/json", contentType, body);
     }
 
     /**
- * Returns the body of a successful response.
- * @param action names the request in the error, such as {@code read secrets/x}
- * @throws MemberException REFUSED, with the server's message, for any other response
- */
+     * Returns the body of a successful response.
+     *
+     * @param action names the request in the error, such as {@code read secrets/x}
+     * @throws MemberException REFUSED, with the server's message, for any other response
+     */
     public Document requireSuccess(String action, Response response) {
         if (!response.isSuccess()) {
             throw new MemberException(
@@ -130,9 +136,10 @@ public final class MemberApi {
     }
 
     /**
- * Lists all objects of a collection, following continue tokens.
- * @throws MemberException REFUSED or UNREACHABLE
- */
+     * Lists all objects of a collection, following continue tokens.
+     *
+     * @throws MemberException REFUSED or UNREACHABLE
+     */
     List<Document> list(String path, String query, ApiCatalog.Resource resource) {
         List<Document> items = new ArrayList<>();
         String continueToken = "";
@@ -147,7 +154,8 @@ public final class MemberApi {
                                             ? ""
                                             : "&continue="
                                                     + URLEncoder.encode(
-                                                            continueToken, StandardCharsets.UTF_8)));
+                                                            continueToken,
+                                                            StandardCharsets.UTF_8)));
             if (!page.isSuccess()) {
                 throw refused("list " + resource.type(), page);
             }
@@ -213,9 +221,7 @@ public final class MemberApi {
         }
     }
 
-    /**
- * Returns the start of a body as one line of printable ASCII.
- */
+    /** Returns the start of a body as one line of printable ASCII. */
     private static String excerpt(byte[] body) {
         return new String(body, 0, Math.min(body.length, EXCERPT_BYTES), StandardCharsets.US_ASCII)
                 .replaceAll("[^!-~]+", " ")

@@ -25,23 +25,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Creates fabric8 clients for member clusters. All clients share one Vert.x instance and one virtual-thread executor, which close with this factory. Each client multiplexes its requests and watches over one HTTP/2 connection, so a member costs one TLS handshake, and a read idle timeout detects a dead connection.
+ * Creates fabric8 clients for member clusters. All clients share one Vert.x instance and one
+ * virtual-thread executor, which close with this factory. Each client multiplexes its requests and
+ * watches over one HTTP/2 connection, so a member costs one TLS handshake, and a read idle timeout
+ * detects a dead connection.
  */
 public final class MemberClientFactory implements AutoCloseable {
     /** A key in the logging context (MDC) of the threads that serve member connections. */
     public static final String LOG_CONTEXT = "member-clients";
 
     /**
- * The memory budget for one member's in-flight responses. Its informer caches have a separate budget of the same size.
- */
+     * The memory budget for one member's in-flight responses. Its informer caches have a separate
+     * budget of the same size.
+     */
     public static final long MEMORY_PER_MEMBER_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberClientFactory.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /**
- * The read idle timeout of a connection, as a multiple of the request timeout.
- */
+    /** The read idle timeout of a connection, as a multiple of the request timeout. */
     private static final int IDLE_TIMEOUT_FACTOR = 3;
 
     private static final int EVENT_LOOPS = 2;
@@ -71,8 +73,9 @@ public final class MemberClientFactory implements AutoCloseable {
     }
 
     /**
- * Returns the shared Vert.x instance, for other connections with the same lifetime as the clients.
- */
+     * Returns the shared Vert.x instance, for other connections with the same lifetime as the
+     * clients.
+     */
     public Vertx vertx() {
         return vertx;
     }
@@ -134,8 +137,8 @@ public final class MemberClientFactory implements AutoCloseable {
         credentials.token().ifPresent(config::withOauthToken);
         credentials
                 .basicAuth()
-                .ifPresent(
-                        basicAuth -> config.withUsername(basicAuth.user()).withPassword(basicAuth.password()));
+                .ifPresent(basicAuth ->
+                        config.withUsername(basicAuth.user()).withPassword(basicAuth.password()));
         return config;
     }
 

@@ -25,7 +25,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A connection to one member cluster, with API discovery, reads, and writes that are fenced by the leader's term. Calls block, and throw {@link MemberException} if the member is unreachable or rejects the request. Thread-safe.
+ * A connection to one member cluster, with API discovery, reads, and writes that are fenced by the
+ * leader's term. Calls block, and throw {@link MemberException} if the member is unreachable or
+ * rejects the request. Thread-safe.
  */
 public final class MemberConnection implements AutoCloseable {
     private static final int MAX_CONFLICT_ATTEMPTS = 4;
@@ -53,9 +55,7 @@ public final class MemberConnection implements AutoCloseable {
         return member;
     }
 
-    /**
- * Returns the fabric8 client, for watches. Other requests use {@link #api()}.
- */
+    /** Returns the fabric8 client, for watches. Other requests use {@link #api()}. */
     public KubernetesClient client() {
         return client;
     }
@@ -64,16 +64,15 @@ public final class MemberConnection implements AutoCloseable {
         return api;
     }
 
-    /**
- * Returns the result of the last {@link #discover}; empty before the first.
- */
+    /** Returns the result of the last {@link #discover}; empty before the first. */
     public ApiCatalog catalog() {
         return catalog;
     }
 
     /**
- * Runs API discovery and caches the result. This takes two requests, plus one per group version on servers before Kubernetes 1.26.
- */
+     * Runs API discovery and caches the result. This takes two requests, plus one per group version
+     * on servers before Kubernetes 1.26.
+     */
     public ApiCatalog discover() {
         Document core = getDiscoveryDocument("api", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         Document groups = getDiscoveryDocument("apis", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
@@ -93,8 +92,9 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /**
- * Discovers one group version, and keeps its cached resources on failure. A broken aggregated API, such as metrics-server, must not hide the other groups.
- */
+     * Discovers one group version, and keeps its cached resources on failure. A broken aggregated
+     * API, such as metrics-server, must not hide the other groups.
+     */
     private List<ApiCatalog.Resource> discoverGroupVersion(String version) {
         try {
             return ApiCatalog.read(getDiscoveryDocument("apis/" + version, JSON));
@@ -107,8 +107,9 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /**
- * Returns every {@code group/version} of an {@code APIGroupList}, with each group's preferred version first.
- */
+     * Returns every {@code group/version} of an {@code APIGroupList}, with each group's preferred
+     * version first.
+     */
     private static List<String> groupVersions(Document list) {
         List<String> versions = new ArrayList<>();
         for (JsonNode group : list.items("groups")) {
@@ -122,9 +123,7 @@ public final class MemberConnection implements AutoCloseable {
         return versions;
     }
 
-    /**
- * Returns the API resource of a type. On a cache miss, repeats discovery before it fails.
- */
+    /** Returns the API resource of a type. On a cache miss, repeats discovery before it fails. */
     public ApiCatalog.Resource resource(ResourceType type) {
         return catalog.find(type)
                 .or(() -> discover().find(type))
@@ -141,9 +140,7 @@ public final class MemberConnection implements AutoCloseable {
         return read(resource(key.type()).path(key.namespace().name(), key.name()), "get " + key);
     }
 
-    /**
- * Lists the objects that have all the given labels.
- */
+    /** Lists the objects that have all the given labels. */
     public List<Document> list(ResourceType type, Namespace namespace, Map<String, String> labels) {
         ApiCatalog.Resource resource = resource(type);
         StringBuilder selector = new StringBuilder();
@@ -211,9 +208,12 @@ public final class MemberConnection implements AutoCloseable {
             existing.filter(found -> ManagedMetadata.haveSameFederation(found, object))
                     .ifPresent(found -> requireNoNewerTerm(found, term, action));
             existing.ifPresent(found -> requireAllowed(found, guard));
-            Document body = existing.map(found -> guard.retainMemberFields(object, found)).orElse(object);
+            Document body =
+                    existing.map(found -> guard.retainMemberFields(object, found)).orElse(object);
             boolean force = existing.map(guard::mayForce).orElse(true);
-            response = ServerSideApplyRequests.send(api, path, withFencing(body, existing, term), force);
+            response =
+                    ServerSideApplyRequests.send(
+                            api, path, withFencing(body, existing, term), force);
             if (response.isSuccess()) {
                 return object.has("status")
                         ? applyStatusSubresource(path, object, response.body(), action)
@@ -222,7 +222,8 @@ public final class MemberConnection implements AutoCloseable {
             if (response.code() == 404 && createsNamespace) {
                 knownNamespaces.remove(object.namespace());
                 ensureNamespace(object.namespace());
-            } else if (response.code() != 409 || ServerSideApplyRequests.isFieldConflict(response)) {
+            } else if (response.code() != 409
+                    || ServerSideApplyRequests.isFieldConflict(response)) {
                 throw api.refused(action, response);
             }
         }
@@ -230,8 +231,9 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /**
- * Applies only the status of an object that Portolan does not own, with the object's resourceVersion as the precondition.
- */
+     * Applies only the status of an object that Portolan does not own, with the object's
+     * resourceVersion as the precondition.
+     */
     public void applyStatus(ResourceKey key, Document object) {
         ApiCatalog.Resource resource = resource(key.type());
         Document observed =
@@ -248,9 +250,11 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /**
- * Applies the status after the object. A 404 means that the kind has no status subresource, so the first apply already stored the status.
- */
-    private Document applyStatusSubresource(String path, Document object, Document applied, String action) {
+     * Applies the status after the object. A 404 means that the kind has no status subresource, so
+     * the first apply already stored the status.
+     */
+    private Document applyStatusSubresource(
+            String path, Document object, Document applied, String action) {
         MemberApi.Response response = sendStatus(path, object, applied);
         if (response.code() == 404) {
             return applied;
@@ -353,7 +357,11 @@ public final class MemberConnection implements AutoCloseable {
             throw new MemberException(
                     member,
                     MemberException.Reason.FENCED,
-                    action + ": was written in term " + liveTerm.get().value() + ", which is newer than this leader's term " + term.value());
+                    action
+                            + ": was written in term "
+                            + liveTerm.get().value()
+                            + ", which is newer than this leader's term "
+                            + term.value());
         }
     }
 
@@ -366,7 +374,8 @@ public final class MemberConnection implements AutoCloseable {
 
     private static Document withFencing(Document object, Optional<Document> existing, Term term) {
         return object.edit(root -> {
-            root.withObject("/metadata/annotations").put(ManagedMetadata.TERM, Long.toString(term.value()));
+            root.withObject("/metadata/annotations")
+                    .put(ManagedMetadata.TERM, Long.toString(term.value()));
             root.withObject("/metadata")
                     .put(
                             "resourceVersion",

@@ -32,7 +32,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The connections to all member clusters. A connection is reopened when the endpoint or credentials change, and closed when the MemberCluster is deleted. Thread-safe.
+ * The connections to all member clusters. A connection is reopened when the endpoint or credentials
+ * change, and closed when the MemberCluster is deleted. Thread-safe.
  */
 public final class MemberConnectionRegistry implements MemberPort, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnectionRegistry.class);
@@ -43,9 +44,7 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
     private final MembersOptions options;
     private final ConcurrentSkipListMap<ClusterName, Entry> entries = new ConcurrentSkipListMap<>();
 
-    /**
- * Creates a registry that is empty until the first {@link #refresh}.
- */
+    /** Creates a registry that is empty until the first {@link #refresh}. */
     public MemberConnectionRegistry(
             ResourceStore store,
             MemberClientFactory clients,
@@ -57,31 +56,29 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
         this.options = options;
     }
 
-    /**
- * The connection state of one member.
- */
+    /** The connection state of one member. */
     public sealed interface Entry {
         /**
- * Returns the fingerprint of the settings behind this entry. If it changes, the entry is replaced.
- */
+         * Returns the fingerprint of the settings behind this entry. If it changes, the entry is
+         * replaced.
+         */
         ConnectionFingerprint fingerprint();
     }
 
-    /**
- * A member with a client. Clients connect lazily, so the member may still be unreachable.
- */
-    public record Open(MemberConnection connection, ConnectionFingerprint fingerprint) implements Entry {}
+    /** A member with a client. Clients connect lazily, so the member may still be unreachable. */
+    public record Open(MemberConnection connection, ConnectionFingerprint fingerprint)
+            implements Entry {}
 
     /**
- * A member for which no client can be created.
- * @param reason the reason of the Ready condition and the event
- * @param message the explanation for the operator
- */
-    public record Unusable(Reason reason, String message, ConnectionFingerprint fingerprint) implements Entry {}
+     * A member for which no client can be created.
+     *
+     * @param reason the reason of the Ready condition and the event
+     * @param message the explanation for the operator
+     */
+    public record Unusable(Reason reason, String message, ConnectionFingerprint fingerprint)
+            implements Entry {}
 
-    /**
- * The reasons for a missing connection. The names appear in conditions and events.
- */
+    /** The reasons for a missing connection. The names appear in conditions and events. */
     public enum Reason {
         AwaitingAgent,
         CredentialsInvalid,
@@ -89,13 +86,15 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
     }
 
     /**
- * Reconciles the connections with the MemberClusters and Secrets in the local store.
- * @param beforeClose called with a member's name before its entry is replaced or removed
- */
+     * Reconciles the connections with the MemberClusters and Secrets in the local store.
+     *
+     * @param beforeClose called with a member's name before its entry is replaced or removed
+     */
     public synchronized void refresh(Consumer<ClusterName> beforeClose) {
         Map<ClusterName, StoredObject> storedMembers = new TreeMap<>();
         for (StoredObject object :
-                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL).items()) {
+                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
+                        .items()) {
             parseName(object).ifPresent(name -> storedMembers.put(name, object));
         }
         for (ClusterName member : new TreeSet<>(entries.keySet())) {
@@ -109,7 +108,8 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
 
     private void refresh(ClusterName name, Document object, Consumer<ClusterName> beforeClose) {
         Optional<StoredObject> secret = credentialsSecret(object);
-        ConnectionFingerprint fingerprint = ConnectionFingerprint.of(object, secret.map(StoredObject::content));
+        ConnectionFingerprint fingerprint =
+                ConnectionFingerprint.of(object, secret.map(StoredObject::content));
         Entry existing = entries.get(name);
         if (existing == null || !existing.fingerprint().equals(fingerprint)) {
             if (existing != null) {
@@ -121,7 +121,10 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
     }
 
     private Entry open(
-            ClusterName name, Document object, Optional<StoredObject> secret, ConnectionFingerprint fingerprint) {
+            ClusterName name,
+            Document object,
+            Optional<StoredObject> secret,
+            ConnectionFingerprint fingerprint) {
         try {
             MemberCluster.Spec spec = MemberCluster.read(object).spec();
             if (spec.credentialsRef().isEmpty()) {
@@ -168,7 +171,8 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
         } catch (DocumentException e) {
             return unusable(String.valueOf(e.getMessage()), fingerprint);
         } catch (KubernetesClientException | IllegalArgumentException e) {
-            return unusable("endpoint or credentials cannot be used: " + e.getMessage(), fingerprint);
+            return unusable(
+                    "endpoint or credentials cannot be used: " + e.getMessage(), fingerprint);
         }
     }
 
@@ -182,15 +186,16 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
             return Optional.empty();
         }
         Namespace namespace = Namespace.of(object.text("spec", "credentialsRef", "namespace"));
-        return store.get(new ResourceKey(ResourceType.SECRETS, namespace, secretName), ReadConsistency.LOCAL);
+        return store.get(
+                new ResourceKey(ResourceType.SECRETS, namespace, secretName),
+                ReadConsistency.LOCAL);
     }
 
     private static Optional<ClusterName> parseName(StoredObject object) {
         try {
             return Optional.of(new ClusterName(object.key().name()));
         } catch (IllegalArgumentException e) {
-            return Optional
-                    .empty(); // admission rejects such names, so this is not a valid member
+            return Optional.empty(); // admission rejects such names, so this is not a valid member
         }
     }
 
@@ -201,9 +206,7 @@ public final class MemberConnectionRegistry implements MemberPort, AutoCloseable
         }
     }
 
-    /**
- * Returns the names of all members, including unusable ones.
- */
+    /** Returns the names of all members, including unusable ones. */
     public Set<ClusterName> names() {
         return new TreeSet<>(entries.keySet());
     }

@@ -15,9 +15,7 @@ public record MemberCredentials(
         Optional<ClientCertificate> clientCertificate,
         Optional<BasicAuth> basicAuth,
         Optional<String> serverName) {
-    /**
- * Creates credentials without basic authentication.
- */
+    /** Creates credentials without basic authentication. */
     public MemberCredentials(
             Optional<String> caCertificate,
             Optional<String> token,
@@ -25,9 +23,7 @@ public record MemberCredentials(
         this(caCertificate, token, clientCertificate, Optional.empty(), Optional.empty());
     }
 
-    /**
- * A client certificate and its private key, both in PEM format.
- */
+    /** A client certificate and its private key, both in PEM format. */
     public record ClientCertificate(String certificate, String key) {
         @Override
         public String toString() {
@@ -35,9 +31,7 @@ public record MemberCredentials(
         }
     }
 
-    /**
- * The credentials for HTTP basic authentication (RFC 7617).
- */
+    /** The credentials for HTTP basic authentication (RFC 7617). */
     public record BasicAuth(String user, String password) {
         @Override
         public String toString() {

@@ -1,8 +1,8 @@
 package dev.portolan.members.connect;
 
 import dev.portolan.members.connect.KubeconfigReader.Section;
-import dev.portolan.members.connect.MemberCredentials.ClientCertificate;
 import dev.portolan.members.connect.MemberCredentials.BasicAuth;
+import dev.portolan.members.connect.MemberCredentials.ClientCertificate;
 import dev.portolan.model.net.Pem;
 
 import java.net.URI;
@@ -25,8 +25,8 @@ record MemberKubeconfig(String server, MemberCredentials credentials) {
     /**
      * Reads a kubeconfig in YAML or JSON.
      *
-     * @throws IllegalArgumentException with a message that begins with {@code location} and quotes no
-     *     credential
+     * @throws IllegalArgumentException with a message that begins with {@code location} and quotes
+     *     no credential
      */
     static MemberKubeconfig read(String location, String text) {
         var reader = new KubeconfigReader().add(location, text);
@@ -128,7 +128,8 @@ record MemberKubeconfig(String server, MemberCredentials credentials) {
             Section section, String field, BiConsumer<String, String> parser) {
         String location = section + ": " + field + "-data";
         Optional<String> pem =
-                inline(section, field + "-data", field).map(data -> Base64Text.decode(location, data));
+                inline(section, field + "-data", field)
+                        .map(data -> Base64Text.decode(location, data));
         pem.ifPresent(text -> parser.accept(location, text));
         return pem;
     }

@@ -8,8 +8,11 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * An expiring token of the ServiceAccount {@code portolan-system/portolan}, with which the control cluster authenticates to a member cluster.
- * @param renewAfter the end of the first third of the token's lifetime, which the member may have shortened
+ * An expiring token of the ServiceAccount {@code portolan-system/portolan}, with which the control
+ * cluster authenticates to a member cluster.
+ *
+ * @param renewAfter the end of the first third of the token's lifetime, which the member may have
+ *     shortened
  */
 public record MemberToken(String value, Instant renewAfter) {
     /** The key of the token in a member's Secret. */
@@ -37,7 +40,8 @@ public record MemberToken(String value, Instant renewAfter) {
                                         .put("kind", "TokenRequest")
                                         .withObject("/spec")
                                         .put("expirationSeconds", lifetime.toSeconds()));
-        MemberApi.Response response = connection.api().send("POST", PATH, "application/json", request);
+        MemberApi.Response response =
+                connection.api().send("POST", PATH, "application/json", request);
         String token = response.body().text("status", "token");
         if (!response.isSuccess() || token.isEmpty()) {
             throw new MemberException(
@@ -51,9 +55,7 @@ public record MemberToken(String value, Instant renewAfter) {
                 token, now.plusSeconds(Math.clamp(grantedSeconds / 3, 60, lifetime.toSeconds())));
     }
 
-    /**
- * Returns the Secret data for a member in push mode.
- */
+    /** Returns the Secret data for a member in push mode. */
     public Map<String, String> secretValues() {
         return Map.of(TOKEN_KEY, value, RENEW_AFTER_KEY, renewAfter.toString());
     }

@@ -2,21 +2,18 @@ package dev.portolan.members.connect;
 
 import java.util.Optional;
 
-/**
- * Appends advice for the operator to the error messages of a member's API server. Pure.
- */
+/** Appends advice for the operator to the error messages of a member's API server. Pure. */
 public final class RemediationHints {
     private static final String INSTALL_CRD =
             "install its CustomResourceDefinition in the member, or exclude the member in the"
                     + " policy";
     private static final String GRANT_PERMISSION =
-            "to grant the permission, create a ClusterRole for it in the member with the label portolan.dev/aggregate-to-member: \"true\"";
+            "to grant the permission, create a ClusterRole for it in the member with the label"
+                    + " portolan.dev/aggregate-to-member: \"true\"";
 
     private RemediationHints() {}
 
-    /**
- * Returns the server's message, followed by a hint if one is known.
- */
+    /** Returns the server's message, followed by a hint if one is known. */
     public static String withHint(int httpCode, String message) {
         return hintFor(httpCode, message).map(hint -> message + "; " + hint).orElse(message);
     }

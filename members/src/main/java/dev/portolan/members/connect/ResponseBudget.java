@@ -16,17 +16,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An HTTP interceptor that limits the total memory of one API server's in-flight responses, and aborts the response that exceeds the limit. A watch is charged only for its current line. Each continuation page adds a fixed charge until the list restarts, which stops endless paging.
- * 
- * <p>A list page may take a quarter of the budget. After a larger one, the page size of that collection is reduced, so that one tenant's large objects cannot make it unlistable. Thread-safe.
+ * An HTTP interceptor that limits the total memory of one API server's in-flight responses, and
+ * aborts the response that exceeds the limit. A watch is charged only for its current line. Each
+ * continuation page adds a fixed charge until the list restarts, which stops endless paging.
+ *
+ * <p>A list page may take a quarter of the budget. After a larger one, the page size of that
+ * collection is reduced, so that one tenant's large objects cannot make it unlistable. Thread-safe.
  */
 final class ResponseBudget implements Interceptor {
     /** Text is held as bytes and as a string. */
     private static final int COST_PER_BYTE = 2;
 
-    /**
- * The memory overhead of one parsed JSON value.
- */
+    /** The memory overhead of one parsed JSON value. */
     private static final int COST_PER_VALUE_BYTES = 32;
 
     private static final int COST_PER_PAGE_BYTES = 32 * 1024;
@@ -66,7 +67,9 @@ final class ResponseBudget implements Interceptor {
         String query = "&" + request.uri().getRawQuery();
         String path = request.uri().getPath();
         if (query.contains("&continue=")) {
-            pagingBytesByPath.computeIfAbsent(path, _ -> new AtomicLong()).addAndGet(COST_PER_PAGE_BYTES);
+            pagingBytesByPath
+                    .computeIfAbsent(path, _ -> new AtomicLong())
+                    .addAndGet(COST_PER_PAGE_BYTES);
             usedBytes.addAndGet(COST_PER_PAGE_BYTES);
         } else {
             releasePages(path);
@@ -86,9 +89,7 @@ final class ResponseBudget implements Interceptor {
         usedBytes.addAndGet(-heldBytes.getAndSet(0));
     }
 
-    /**
- * Charges the chunks of one response to the budget. The chunks arrive sequentially.
- */
+    /** Charges the chunks of one response to the budget. The chunks arrive sequentially. */
     private final class MeteredConsumer implements AsyncBody.Consumer<List<ByteBuffer>> {
         private final AsyncBody.Consumer<List<ByteBuffer>> next;
         private final String path;
@@ -128,7 +129,8 @@ final class ResponseBudget implements Interceptor {
                     }
                 }
             }
-            boolean pageTooLarge = heldBytes.addAndGet(cost) > maxBytes / PAGE_FRACTION && pageSize > 1;
+            boolean pageTooLarge =
+                    heldBytes.addAndGet(cost) > maxBytes / PAGE_FRACTION && pageSize > 1;
             if (pageTooLarge) {
                 reducedPageSizes.put(path, Math.ceilDiv(pageSize, PAGE_FRACTION));
             }

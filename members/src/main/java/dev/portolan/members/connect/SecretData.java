@@ -10,9 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Decoded access to the {@code data} and {@code stringData} of a Kubernetes Secret. Immutable.
- */
+/** Decoded access to the {@code data} and {@code stringData} of a Kubernetes Secret. Immutable. */
 public record SecretData(Document secret) {
     /** Returns a new Secret with these values. */
     public static Document create(ResourceKey key, Map<String, String> values) {
@@ -27,24 +25,21 @@ public record SecretData(Document secret) {
         return new SecretData(empty).with(values);
     }
 
-    /**
- * Returns {@code Secret NAMESPACE/NAME}, for error messages.
- */
+    /** Returns {@code Secret NAMESPACE/NAME}, for error messages. */
     String describe() {
         return "Secret " + secret.namespace() + "/" + secret.name();
     }
 
-    /**
- * Returns {@code Secret NAMESPACE/NAME, key KEY}, for error messages.
- */
+    /** Returns {@code Secret NAMESPACE/NAME, key KEY}, for error messages. */
     String describeKey(String key) {
         return describe() + ", key " + key;
     }
 
     /**
- * Returns the decoded value; {@code stringData} takes precedence.
- * @throws IllegalArgumentException if the value is not base64
- */
+     * Returns the decoded value; {@code stringData} takes precedence.
+     *
+     * @throws IllegalArgumentException if the value is not base64
+     */
     public Optional<String> value(String key) {
         Optional<String> plain = secret.optionalText("stringData", key);
         return plain.isPresent()
@@ -68,9 +63,7 @@ public record SecretData(Document secret) {
         return secret.has("stringData", key) || secret.has("data", key);
     }
 
-    /**
- * Returns the given keys that exist in the Secret.
- */
+    /** Returns the given keys that exist in the Secret. */
     List<String> presentKeys(String... keys) {
         return Stream.of(keys).filter(this::has).toList();
     }

@@ -8,15 +8,18 @@ import java.util.regex.Pattern;
 
 /** Sends server-side apply requests as Portolan's field manager. */
 final class ServerSideApplyRequests {
-    private static final String QUERY = "?fieldManager=" + ManagedMetadata.FIELD_MANAGER + "&force=";
+    private static final String QUERY =
+            "?fieldManager=" + ManagedMetadata.FIELD_MANAGER + "&force=";
     private static final Pattern UNDECLARED_FIELD =
             Pattern.compile("\\.(spec|status)\\.(\\w+): field not declared in schema");
 
     private ServerSideApplyRequests() {}
 
     /**
- * Applies the manifest and returns the response. The MCS API gains optional fields without a new version, so a rejected ServiceImport is retried without the fields that the member's CRD lacks.
- */
+     * Applies the manifest and returns the response. The MCS API gains optional fields without a
+     * new version, so a rejected ServiceImport is retried without the fields that the member's CRD
+     * lacks.
+     */
     static MemberApi.Response send(MemberApi api, String path, Document body, boolean force) {
         MemberApi.Response response =
                 api.send("PATCH", path + QUERY + force, "application/apply-patch+yaml", body);

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Wakes a level-triggered loop when objects in the store change. The loop reads the whole state again, so no events are queued or missed. Any thread may call {@link #raise}; only one thread may wait.
+ * Wakes a level-triggered loop when objects in the store change. The loop reads the whole state
+ * again, so no events are queued or missed. Any thread may call {@link #raise}; only one thread may
+ * wait.
  */
 public final class StoreChangeSignal implements AutoCloseable {
     private final ResourceStore store;
@@ -25,9 +27,9 @@ public final class StoreChangeSignal implements AutoCloseable {
     private volatile boolean subscribed;
 
     /**
- * @param types the types to watch; empty for all
- * @param filter selects the changes that wake the loop; called for every event
- */
+     * @param types the types to watch; empty for all
+     * @param filter selects the changes that wake the loop; called for every event
+     */
     public StoreChangeSignal(
             ResourceStore store, List<ResourceType> types, Predicate<WatchEvent> filter) {
         this.store = store;
@@ -41,9 +43,10 @@ public final class StoreChangeSignal implements AutoCloseable {
     }
 
     /**
- * Waits until something has changed since the last call, or the timeout expires.
- * @throws InterruptedException if the thread is interrupted
- */
+     * Waits until something has changed since the last call, or the timeout expires.
+     *
+     * @throws InterruptedException if the thread is interrupted
+     */
     public void await(Duration timeout) throws InterruptedException {
         subscribe();
         signal.await(timeout);

@@ -26,8 +26,9 @@ import java.util.Map;
  */
 public final class TokenRenewal {
     /**
- * The requested token lifetime. After an outage of two thirds of it, a member may have to join again.
- */
+     * The requested token lifetime. After an outage of two thirds of it, a member may have to join
+     * again.
+     */
     public static final Duration LIFETIME = Duration.ofDays(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(TokenRenewal.class);

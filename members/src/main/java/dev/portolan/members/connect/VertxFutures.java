@@ -14,9 +14,10 @@ public final class VertxFutures {
     private VertxFutures() {}
 
     /**
- * Waits for the result.
- * @throws IOException on timeout, or if the future fails; the failure is then its cause
- */
+     * Waits for the result.
+     *
+     * @throws IOException on timeout, or if the future fails; the failure is then its cause
+     */
     public static <T> T await(Future<T> future, Duration timeout)
             throws IOException, InterruptedException {
         try {

@@ -1,5 +1,7 @@
 /**
- * Connections to the API servers of member clusters: credentials, one fabric8 client per member, API discovery, reads and fenced writes. Also holds the signals and debouncing that this module's loops share.
+ * Connections to the API servers of member clusters: credentials, one fabric8 client per member,
+ * API discovery, reads and fenced writes. Also holds the signals and debouncing that this module's
+ * loops share.
  */
 @NullMarked
 package dev.portolan.members.connect;

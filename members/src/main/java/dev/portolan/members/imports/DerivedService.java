@@ -11,9 +11,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Builds and reads the selectorless Service that provides the virtual IPs of an imported service in a member cluster. Pure.
- * 
- * <p>The Service requests an address of every IP family that the member has, and the import uses only the exported families. A member therefore never rejects it for its family, and a change of the exported families never touches an immutable field.
+ * Builds and reads the selectorless Service that provides the virtual IPs of an imported service in
+ * a member cluster. Pure.
+ *
+ * <p>The Service requests an address of every IP family that the member has, and the import uses
+ * only the exported families. A member therefore never rejects it for its family, and a change of
+ * the exported families never touches an immutable field.
  */
 public final class DerivedService {
     /** Annotation: the IP families of the import, separated by commas. */
@@ -22,8 +25,9 @@ public final class DerivedService {
     private DerivedService() {}
 
     /**
- * Builds the Service. It omits {@code trafficDistribution}, because kube-proxy reads only the hints in the EndpointSlices.
- */
+     * Builds the Service. It omits {@code trafficDistribution}, because kube-proxy reads only the
+     * hints in the EndpointSlices.
+     */
     static ObjectNode build(MergedExport imported) {
         TrafficSettings traffic = imported.resolution().traffic();
         ObjectNode object =
@@ -54,7 +58,10 @@ public final class DerivedService {
     public static List<String> importIps(Document derived) {
         return importIps(
                 derived,
-                List.of(derived.annotations().getOrDefault(IP_FAMILIES_ANNOTATION, "IPv4,IPv6").split(",")));
+                List.of(
+                        derived.annotations()
+                                .getOrDefault(IP_FAMILIES_ANNOTATION, "IPv4,IPv6")
+                                .split(",")));
     }
 
     static List<String> importIps(Document derived, List<String> families) {

@@ -38,12 +38,17 @@ final class EndpointTopology {
                         && service.exporters().stream()
                                 .filter(exporter -> exporter.cluster().equals(importer.name()))
                                 .anyMatch(localExport ->
-                                        localExport.traffic().trafficDistribution().equals(SAME_NODE));
+                                        localExport
+                                                .traffic()
+                                                .trafficDistribution()
+                                                .equals(SAME_NODE));
     }
 
     /**
- * Adds the topology fields to an EndpointSlice entry. Node names are unique only within a cluster and zone names only within a region, so endpoints from elsewhere get {@link #REMOTE_HINT}.
- */
+     * Adds the topology fields to an EndpointSlice entry. Node names are unique only within a
+     * cluster and zone names only within a region, so endpoints from elsewhere get {@link
+     * #REMOTE_HINT}.
+     */
     void addTopology(ObjectNode entry, ClusterName source, ServiceEndpoint endpoint) {
         boolean onLocalNode = source.equals(importer.name()) && !endpoint.nodeName().isEmpty();
         if (onLocalNode) {

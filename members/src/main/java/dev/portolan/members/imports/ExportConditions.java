@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Computes the conditions of a ServiceExport, with the reasons of the Multi-Cluster Services API: Valid (an exportable Service exists), Ready (it is exported) and Conflict (exports of the same name disagree). A conflict is reported on every export of the name. Pure.
+ * Computes the conditions of a ServiceExport, with the reasons of the Multi-Cluster Services API:
+ * Valid (an exportable Service exists), Ready (it is exported) and Conflict (exports of the same
+ * name disagree). A conflict is reported on every export of the name. Pure.
  */
 public final class ExportConditions {
     /** The upstream CRD rejects a message of more than 32,768 characters. */
@@ -42,14 +44,14 @@ public final class ExportConditions {
     }
 
     /**
- * The location of a ServiceExport and the state of its Service there.
- * @param member the member that holds the export; empty for a federation-wide export in the control cluster
- */
+     * The location of a ServiceExport and the state of its Service there.
+     *
+     * @param member the member that holds the export; empty for a federation-wide export in the
+     *     control cluster
+     */
     public record ExportSource(Optional<ClusterName> member, ServiceState service) {}
 
-    /**
- * Returns the export with updated conditions, or empty if they are unchanged.
- */
+    /** Returns the export with updated conditions, or empty if they are unchanged. */
     public static Optional<Document> next(
             Document export, ExportSource source, Optional<MergedExport> merged, Instant now) {
         List<Condition> before = new ArrayList<>();
@@ -76,12 +78,14 @@ public final class ExportConditions {
         long generation = export.at("metadata", "generation").asLong();
         return Set.copyOf(after).equals(Set.copyOf(before))
                 && export.items("status", "conditions").stream()
-                        .allMatch(condition -> condition.path("observedGeneration").asLong() == generation);
+                        .allMatch(condition ->
+                                condition.path("observedGeneration").asLong() == generation);
     }
 
     private static List<Condition> conditions(
             Document export, ExportSource source, Optional<MergedExport> merged, Instant now) {
-        Optional<MergedExport> contributedTo = merged.filter(service -> contributesTo(source, service));
+        Optional<MergedExport> contributedTo =
+                merged.filter(service -> contributesTo(source, service));
         boolean conflicting = merged.isPresent() && !conflicts(merged.get()).isEmpty();
         return List.of(
                 validCondition(export, source, contributedTo, now),
@@ -90,12 +94,17 @@ public final class ExportConditions {
                         "Conflict",
                         conflicting,
                         conflicting ? conflictReasons(merged.get()) : "NoConflicts",
-                        conflicting ? conflictMessages(merged.get()) : "all exports of this name agree",
+                        conflicting
+                                ? conflictMessages(merged.get())
+                                : "all exports of this name agree",
                         now));
     }
 
     private static Condition validCondition(
-            Document export, ExportSource source, Optional<MergedExport> contributedTo, Instant now) {
+            Document export,
+            ExportSource source,
+            Optional<MergedExport> contributedTo,
+            Instant now) {
         if (export.namespace().isSystem()) {
             return Condition.of(
                     "Valid",
@@ -115,7 +124,8 @@ public final class ExportConditions {
                     "there is a Service to export"
                             + (ignoredMetadata.isEmpty()
                                     ? ""
-                                    : "; its imports cannot have " + String.join(", ", ignoredMetadata)),
+                                    : "; its imports cannot have "
+                                            + String.join(", ", ignoredMetadata)),
                     now);
         }
         return source.service() == ServiceState.EXTERNAL_NAME
@@ -135,11 +145,13 @@ public final class ExportConditions {
                         now);
     }
 
-    private static Condition readyCondition(ExportSource source, Optional<MergedExport> contributedTo, Instant now) {
+    private static Condition readyCondition(
+            ExportSource source, Optional<MergedExport> contributedTo, Instant now) {
         if (contributedTo.isEmpty()) {
             return Condition.of("Ready", false, "Pending", "there is nothing to export yet", now);
         }
-        boolean excluded = source.member().filter(contributedTo.get().resolution()::excludes).isPresent();
+        boolean excluded =
+                source.member().filter(contributedTo.get().resolution()::excludes).isPresent();
         return excluded
                 ? Condition.of(
                         "Ready",
@@ -168,9 +180,7 @@ public final class ExportConditions {
         return service.resolution().conflicts();
     }
 
-    /**
- * Joins the reasons with commas, as the MCS API specifies.
- */
+    /** Joins the reasons with commas, as the MCS API specifies. */
     private static String conflictReasons(MergedExport service) {
         return conflicts(service).stream()
                 .map(conflict -> conflict.field().reason())

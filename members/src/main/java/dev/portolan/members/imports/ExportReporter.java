@@ -34,10 +34,11 @@ public final class ExportReporter {
     }
 
     /**
- * Updates the conditions that have changed.
- * @param exports the ServiceExports in the member
- * @param services the services observed in the member
- */
+     * Updates the conditions that have changed.
+     *
+     * @param exports the ServiceExports in the member
+     * @param services the services observed in the member
+     */
     public void report(
             Collection<Document> exports,
             Map<ServiceRef, MemberService> services,

@@ -8,9 +8,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.workload.ServiceRef;
 
-/**
- * The names and labels of the objects that represent an imported service in a member cluster.
- */
+/** The names and labels of the objects that represent an imported service in a member cluster. */
 public final class ImportNames {
     /** Label of derived Services and EndpointSlices: the imported service (KEP-1645). */
     public static final String SERVICE_NAME = "multicluster.kubernetes.io/service-name";
@@ -25,8 +23,9 @@ public final class ImportNames {
     private ImportNames() {}
 
     /**
- * Returns the name of the derived Service. It must be a DNS label, so a long name is truncated and ends in a hash.
- */
+     * Returns the name of the derived Service. It must be a DNS label, so a long name is truncated
+     * and ends in a hash.
+     */
     static String serviceName(String imported) {
         String name = PREFIX + imported;
         if (name.length() <= MAX_SERVICE_NAME_LENGTH) {
@@ -36,9 +35,7 @@ public final class ImportNames {
         return name.substring(0, MAX_SERVICE_NAME_LENGTH - DIGEST_LENGTH - 1) + "-" + digest;
     }
 
-    /**
- * Returns the name of the first EndpointSlice for one exporting cluster.
- */
+    /** Returns the name of the first EndpointSlice for one exporting cluster. */
     static String sliceName(String imported, ClusterName source) {
         return serviceName(imported) + "." + source;
     }
@@ -56,9 +53,7 @@ public final class ImportNames {
                 port.appProtocol());
     }
 
-    /**
- * Returns a new object with the metadata that marks it as part of an import.
- */
+    /** Returns a new object with the metadata that marks it as part of an import. */
     static ObjectNode newObject(String apiVersion, String kind, ServiceRef imported, String name) {
         ObjectNode object =
                 Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);

@@ -27,15 +27,14 @@ import java.util.function.Consumer;
  * EndpointSlices and, unless it is headless, a {@link DerivedService}. No I/O; for one thread.
  */
 public final class ImportPlanner {
-    /**
- * The supported API versions of ServiceImport, newest first.
- */
+    /** The supported API versions of ServiceImport, newest first. */
     private static final List<String> IMPORT_VERSIONS =
             List.of("multicluster.x-k8s.io/v1beta1", "multicluster.x-k8s.io/v1alpha1");
 
     /**
- * Limits one member to an eighth of a namespace's budget, so that imports do not fill its informer caches.
- */
+     * Limits one member to an eighth of a namespace's budget, so that imports do not fill its
+     * informer caches.
+     */
     private static final int MIN_BUDGET_DIVISOR = 8;
 
     private final FederationUid federation;
@@ -45,10 +44,12 @@ public final class ImportPlanner {
     private Set<Namespace> frozenNamespaces = Set.of();
 
     /**
- * Creates the planner of one member.
- * @param maxBytesPerNamespace the memory budget for a namespace's imports across all members
- * @param onFrozen called when a namespace starts to exceed the budget; its imports are then no longer updated
- */
+     * Creates the planner of one member.
+     *
+     * @param maxBytesPerNamespace the memory budget for a namespace's imports across all members
+     * @param onFrozen called when a namespace starts to exceed the budget; its imports are then no
+     *     longer updated
+     */
     public ImportPlanner(
             FederationUid federation, long maxBytesPerNamespace, Consumer<Namespace> onFrozen) {
         this.maxBytesPerNamespace = maxBytesPerNamespace;
@@ -75,8 +76,9 @@ public final class ImportPlanner {
         }
 
         /**
- * Returns the newest served API version. Empty if the member lacks the CRD; it then gets no ServiceImports.
- */
+         * Returns the newest served API version. Empty if the member lacks the CRD; it then gets no
+         * ServiceImports.
+         */
         private Optional<String> importVersion() {
             return IMPORT_VERSIONS.stream()
                     .filter(version -> apis.contains(version + "/ServiceImport"))
@@ -104,9 +106,10 @@ public final class ImportPlanner {
     }
 
     /**
- * Returns the import objects that the member should have, with federation label and digest.
- * @param members all members of the federation
- */
+     * Returns the import objects that the member should have, with federation label and digest.
+     *
+     * @param members all members of the federation
+     */
     public Map<ResourceKey, Document> plan(
             Importer importer,
             List<MergedExport> mergedExports,

@@ -12,34 +12,29 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Selects the exporting clusters that receive an importing member's traffic. If no exporter is healthy, the next best are used, so that failed health checks never leave an import without endpoints. Pure.
+ * Selects the exporting clusters that receive an importing member's traffic. If no exporter is
+ * healthy, the next best are used, so that failed health checks never leave an import without
+ * endpoints. Pure.
  */
 final class ImportRoutes {
     private ImportRoutes() {}
 
-    /**
- * The suitability of an exporter for one importing member, best first.
- */
+    /** The suitability of an exporter for one importing member, best first. */
     private enum RouteQuality {
         HEALTHY,
-        /**
- * The exporting member, or the service in it, is drained.
- */
+        /** The exporting member, or the service in it, is drained. */
         DRAINED,
-        /**
- * The exporting member is unknown, or neither Ready nor Serving.
- */
+        /** The exporting member is unknown, or neither Ready nor Serving. */
         NOT_SERVING,
-        /**
- * The importing member's agent cannot reach the exporter.
- */
+        /** The importing member's agent cannot reach the exporter. */
         UNREACHABLE
     }
 
     /**
- * Returns the exporters of the best available quality among those with ready endpoints.
- * @param members all members of the federation
- */
+     * Returns the exporters of the best available quality among those with ready endpoints.
+     *
+     * @param members all members of the federation
+     */
     static Set<ClusterName> selectExporters(
             MemberCluster importer,
             Collection<MemberService.Spec> exporters,
@@ -72,6 +67,8 @@ final class ImportRoutes {
         if (member == null || !member.isServing()) {
             return RouteQuality.NOT_SERVING;
         }
-        return member.isDrained() || service.drained() ? RouteQuality.DRAINED : RouteQuality.HEALTHY;
+        return member.isDrained() || service.drained()
+                ? RouteQuality.DRAINED
+                : RouteQuality.HEALTHY;
     }
 }

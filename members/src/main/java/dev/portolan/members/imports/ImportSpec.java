@@ -20,9 +20,11 @@ public final class ImportSpec {
     private ImportSpec() {}
 
     /**
- * Sets the spec and {@code status.clusters}, and adds missing exported labels and annotations. Other fields are unchanged.
- * @param ips the import's virtual IPs in the target cluster; may be empty
- */
+     * Sets the spec and {@code status.clusters}, and adds missing exported labels and annotations.
+     * Other fields are unchanged.
+     *
+     * @param ips the import's virtual IPs in the target cluster; may be empty
+     */
     public static void fill(ObjectNode root, MergedExport service, List<String> ips) {
         addExportedMetadata(root, service);
         ObjectNode spec =
@@ -54,9 +56,7 @@ public final class ImportSpec {
                         root.withObject(path).putIfAbsent(key, TextNode.valueOf(value)));
     }
 
-    /**
- * Sets the session affinity fields, which are the same in a Service and a ServiceImport.
- */
+    /** Sets the session affinity fields, which are the same in a Service and a ServiceImport. */
     static void setSessionAffinity(ObjectNode spec, Optional<Integer> seconds) {
         spec.put("sessionAffinity", seconds.isPresent() ? "ClientIP" : "None");
         spec.remove("sessionAffinityConfig");

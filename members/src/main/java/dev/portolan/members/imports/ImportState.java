@@ -27,8 +27,9 @@ record ImportState(
     private static final String READY = "Ready";
 
     /**
- * Builds the ServiceImport. Returns empty while a new import waits for its cluster IP, so that no client sees it without one.
- */
+     * Builds the ServiceImport. Returns empty while a new import waits for its cluster IP, so that
+     * no client sees it without one.
+     */
     Optional<ObjectNode> serviceImport(String apiVersion, Instant now) {
         if (awaitsAddress() && existing.isEmpty()) {
             return Optional.empty();
@@ -58,8 +59,10 @@ record ImportState(
     }
 
     /**
- * Returns the conditions. The initial transition time comes from the objects, not the clock. Otherwise every plan would differ from the last until the write is observed, and a failing write would never back off.
- */
+     * Returns the conditions. The initial transition time comes from the objects, not the clock.
+     * Otherwise every plan would differ from the last until the write is observed, and a failing
+     * write would never back off.
+     */
     private List<Condition> conditions(Instant now) {
         List<Condition> before =
                 existing.stream()

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.service.TrafficSettings;
 
@@ -19,12 +19,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Builds the EndpointSlices of one imported service in one member cluster (KEP-1645, <i>Tracking Endpoints</i>). A slice has the endpoints of one exporter, and only the ports that this exporter serves. Pods in the importer's pod network are reached directly, all others through their cluster's gateway. Pure.
+ * Builds the EndpointSlices of one imported service in one member cluster (KEP-1645, <i>Tracking
+ * Endpoints</i>). A slice has the endpoints of one exporter, and only the ports that this exporter
+ * serves. Pods in the importer's pod network are reached directly, all others through their
+ * cluster's gateway. Pure.
  */
 final class ImportedSlices {
-    /**
- * The maximum number of endpoints that Kubernetes accepts in one slice.
- */
+    /** The maximum number of endpoints that Kubernetes accepts in one slice. */
     private static final int MAX_ENDPOINTS = 1_000;
 
     private final MergedExport service;
@@ -60,7 +61,9 @@ final class ImportedSlices {
         Map<ClusterName, List<ServicePort>> activePorts = new HashMap<>();
         for (ServicePort port : ports) {
             var backing =
-                    exporters.stream().filter(candidate -> backingPort(port, candidate).isPresent()).toList();
+                    exporters.stream()
+                            .filter(candidate -> backingPort(port, candidate).isPresent())
+                            .toList();
             for (ClusterName active : ImportRoutes.selectExporters(importer, backing, members)) {
                 activePorts.computeIfAbsent(active, _ -> new ArrayList<>()).add(port);
             }
@@ -71,7 +74,8 @@ final class ImportedSlices {
             boolean active = preferred.contains(source) || activePorts.containsKey(source);
             for (String family : service.resolution().traffic().ipFamilies()) {
                 slices.addAll(
-                        buildSlices(exporter, family, activePorts.getOrDefault(source, ports), active));
+                        buildSlices(
+                                exporter, family, activePorts.getOrDefault(source, ports), active));
             }
         }
         return slices;
@@ -93,7 +97,8 @@ final class ImportedSlices {
                 endpoints.stream()
                         .skip(from)
                         .limit(MAX_ENDPOINTS)
-                        .forEach(endpoint -> addEndpoint(slice, exporter.cluster(), endpoint, active));
+                        .forEach(endpoint ->
+                                addEndpoint(slice, exporter.cluster(), endpoint, active));
                 slice.set("ports", Json.array(slicePorts(ports, exporter, listening)));
                 slices.add(slice);
             }
@@ -120,7 +125,8 @@ final class ImportedSlices {
                 .toList();
     }
 
-    private List<ServicePort> listeningPorts(MemberService.Spec exporter, ServiceEndpoint endpoint) {
+    private List<ServicePort> listeningPorts(
+            MemberService.Spec exporter, ServiceEndpoint endpoint) {
         if (!isDirect(exporter) || exporter.targetPorts().isEmpty()) {
             return exporter.ports();
         }
@@ -133,7 +139,8 @@ final class ImportedSlices {
         for (ServicePort port : imported) {
             backingPort(port, exporter)
                     .flatMap(exporterPort -> exporterPort.findSameName(listening))
-                    .ifPresent(target -> ports.add(ImportNames.namedPort(service, port, target.port())));
+                    .ifPresent(target ->
+                            ports.add(ImportNames.namedPort(service, port, target.port())));
         }
         return ports;
     }
@@ -148,18 +155,22 @@ final class ImportedSlices {
                         + (family.equals("IPv6") ? ".ipv6" : "")
                         + (index > 0 ? "." + (index + 1) : "");
         ObjectNode slice =
-                ImportNames.newObject("discovery.k8s.io/v1", "EndpointSlice", service.service(), name);
+                ImportNames.newObject(
+                        "discovery.k8s.io/v1", "EndpointSlice", service.service(), name);
         ObjectNode labels =
                 slice.withObject("/metadata/labels")
                         .put(ImportNames.SOURCE_CLUSTER, source.value())
                         .put("endpointslice.kubernetes.io/managed-by", "portolan");
         if (!service.headless()) {
-            labels.put("kubernetes.io/service-name", ImportNames.serviceName(service.service().name()));
+            labels.put(
+                    "kubernetes.io/service-name",
+                    ImportNames.serviceName(service.service().name()));
         }
         return slice.put("addressType", family);
     }
 
-    private void addEndpoint(ObjectNode slice, ClusterName source, ServiceEndpoint endpoint, boolean active) {
+    private void addEndpoint(
+            ObjectNode slice, ClusterName source, ServiceEndpoint endpoint, boolean active) {
         ObjectNode entry = slice.withArray("/endpoints").addObject();
         entry.withArray("/addresses").add(endpoint.address());
         endpoint.hostname().ifPresent(hostname -> entry.put("hostname", hostname));

@@ -18,9 +18,11 @@ import java.util.TreeMap;
 
 /**
  * An exported service, merged from all member clusters that export it.
+ *
  * @param since the creation time of the oldest export
  * @param resolution the merged properties and their conflicts
- * @param exporters the report of each exporting member, sorted by member name; includes unreachable members, but not those excluded by a type conflict
+ * @param exporters the report of each exporting member, sorted by member name; includes unreachable
+ *     members, but not those excluded by a type conflict
  */
 public record MergedExport(
         ServiceRef service,
@@ -32,21 +34,27 @@ public record MergedExport(
     }
 
     /**
- * One member's report of a service.
- * @param createdRevision the revision at which it was first reported
- */
+     * One member's report of a service.
+     *
+     * @param createdRevision the revision at which it was first reported
+     */
     public record ReportedService(Revision createdRevision, MemberService service) {}
 
     /**
- * Merges the members' reports into one entry per exported service.
- * @param federationExports the creation time of each federation-wide ServiceExport
- */
-    public static List<MergedExport> of(Map<ServiceRef, Instant> federationExports, List<ReportedService> services) {
+     * Merges the members' reports into one entry per exported service.
+     *
+     * @param federationExports the creation time of each federation-wide ServiceExport
+     */
+    public static List<MergedExport> of(
+            Map<ServiceRef, Instant> federationExports, List<ReportedService> services) {
         Map<ServiceRef, List<Export>> exports = new TreeMap<>();
         for (ReportedService reported : services) {
             MemberService service = reported.service();
             ServiceRef ref = new ServiceRef(service.namespace(), service.spec().service());
-            Export.of(Optional.ofNullable(federationExports.get(ref)), reported.createdRevision(), service.spec())
+            Export.of(
+                            Optional.ofNullable(federationExports.get(ref)),
+                            reported.createdRevision(),
+                            service.spec())
                     .ifPresent(export ->
                             exports.computeIfAbsent(ref, _ -> new ArrayList<>()).add(export));
         }
@@ -63,7 +71,8 @@ public record MergedExport(
                         .sorted(Comparator.comparing(Export::cluster))
                         .map(Export::spec)
                         .toList();
-        Instant exportedSince = Collections.min(exports, Comparator.comparing(Export::since)).since();
+        Instant exportedSince =
+                Collections.min(exports, Comparator.comparing(Export::since)).since();
         return new MergedExport(service, exportedSince, resolution, exporters);
     }
 

@@ -42,9 +42,7 @@ public record AgentHealth(Reason reason, Optional<Instant> heartbeat) {
         return reason == Reason.HeartbeatFresh;
     }
 
-    /**
- * Returns the {@code AgentReady} condition, with {@code now} as its transition time.
- */
+    /** Returns the {@code AgentReady} condition, with {@code now} as its transition time. */
     public Condition condition(Instant now) {
         return new Condition(
                 MemberCluster.AGENT_READY, reason.status, reason.name(), reason.message, now);

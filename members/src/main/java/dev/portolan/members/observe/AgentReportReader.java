@@ -24,9 +24,9 @@ final class AgentReportReader {
     private AgentReportReader() {}
 
     /**
- * @param report the valid part of the report
- * @param problem the last validation error; empty if there is none
- */
+     * @param report the valid part of the report
+     * @param problem the last validation error; empty if there is none
+     */
     record Result(AgentReport report, String problem) {}
 
     static Result read(Document configMap) {

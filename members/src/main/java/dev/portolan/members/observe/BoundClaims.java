@@ -14,9 +14,7 @@ import java.util.TreeMap;
  * Builds {@code MemberCluster.status.volumeClaims} from a member's PersistentVolumeClaims. Pure.
  */
 final class BoundClaims {
-    /**
- * The maximum size of the list as JSON: about 10,000 names.
- */
+    /** The maximum size of the list as JSON: about 10,000 names. */
     private static final int MAX_BYTES = 256 * 1024;
 
     private static final List<String> UNLISTED = List.of(MemberCluster.Status.UNLISTED);
@@ -24,8 +22,9 @@ final class BoundClaims {
     private BoundClaims() {}
 
     /**
- * Returns the sorted claim names of each namespace. Above the size limit, the longest lists are replaced by a wildcard first, so that one tenant cannot displace the claims of another.
- */
+     * Returns the sorted claim names of each namespace. Above the size limit, the longest lists are
+     * replaced by a wildcard first, so that one tenant cannot displace the claims of another.
+     */
     static Map<String, List<String>> byNamespace(Collection<Document> claims) {
         Map<String, List<String>> names = new TreeMap<>();
         claims.stream()
@@ -50,8 +49,9 @@ final class BoundClaims {
     }
 
     /**
- * Returns true for a bound claim with lasting data. A claim that a pod owns, such as a generic ephemeral volume, is deleted with the pod.
- */
+     * Returns true for a bound claim with lasting data. A claim that a pod owns, such as a generic
+     * ephemeral volume, is deleted with the pod.
+     */
     private static boolean holdsData(Document claim) {
         return claim.text("status", "phase").equals("Bound")
                 && !claim.has("metadata", "deletionTimestamp")

@@ -18,16 +18,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reduces a member's objects to the fields that {@link MemberViewBuilder} reads, before they enter the informer cache. This saves memory, because controllers copy a template of up to 1.5 MB into every pod, ReplicaSet, Job and claim. Propagated objects stay complete for drift detection. Pure.
+ * Reduces a member's objects to the fields that {@link MemberViewBuilder} reads, before they enter
+ * the informer cache. This saves memory, because controllers copy a template of up to 1.5 MB into
+ * every pod, ReplicaSet, Job and claim. Propagated objects stay complete for drift detection. Pure.
  */
 final class CachedFields {
     private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
     private CachedFields() {}
 
-    /**
- * Returns the part to cache; empty for a terminated pod.
- */
+    /** Returns the part to cache; empty for a terminated pod. */
     static Optional<Document> reduce(ResourceType type, Document object, FederationUid federation) {
         if (type.equals(ResourceType.PODS)) {
             return TERMINAL_PHASES.contains(object.text("status", "phase"))
@@ -55,10 +55,12 @@ final class CachedFields {
                 .putObject("resources")
                 .set("requests", totalRequests(pod));
         ArrayNode conditions =
-                copyFields(pod.at("status"), root.putObject("status"), "phase").putArray("conditions");
+                copyFields(pod.at("status"), root.putObject("status"), "phase")
+                        .putArray("conditions");
         for (JsonNode condition : pod.at("status", "conditions")) {
             if (condition.path("type").asText().equals("Ready")) {
-                copyFields(condition, conditions.addObject(), "type", "status", "lastTransitionTime");
+                copyFields(
+                        condition, conditions.addObject(), "type", "status", "lastTransitionTime");
             } else if (condition.path("reason").asText().equals("Unschedulable")) {
                 copyFields(
                                 condition,
@@ -86,7 +88,8 @@ final class CachedFields {
     }
 
     private static Document reduceEvent(Document event) {
-        ObjectNode root = copyFields(event.node(), Json.mapper().createObjectNode(), "lastTimestamp");
+        ObjectNode root =
+                copyFields(event.node(), Json.mapper().createObjectNode(), "lastTimestamp");
         copyFields(event.at("involvedObject"), root.putObject("involvedObject"), "uid");
         return Document.wrap(root.put("message", MessageText.abbreviate(event.text("message"))));
     }

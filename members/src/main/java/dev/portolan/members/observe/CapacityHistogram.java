@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import java.util.stream.Gatherers;
 
 /**
- * Summarizes a member's nodes as a histogram of {@link NodeShape}s: nodes of one pool with equal allocatable and free capacity. Up to {@link #MAX_EXACT_SHAPES} shapes, the histogram is exact. Beyond that, similar shapes of a pool are replaced by their mean, which preserves the totals except for rounding and exceeds the limit by at most one shape per pool. Pure.
+ * Summarizes a member's nodes as a histogram of {@link NodeShape}s: nodes of one pool with equal
+ * allocatable and free capacity. Up to {@link #MAX_EXACT_SHAPES} shapes, the histogram is exact.
+ * Beyond that, similar shapes of a pool are replaced by their mean, which preserves the totals
+ * except for rounding and exceeds the limit by at most one shape per pool. Pure.
  */
 final class CapacityHistogram {
     static final int MAX_EXACT_SHAPES = 256;
@@ -42,7 +45,9 @@ final class CapacityHistogram {
         int shapesPerBucket = Math.ceilDiv(counts.size(), MAX_EXACT_SHAPES);
         return byPool.values().stream()
                 .flatMap(shapes ->
-                        shapes.stream().sorted(LARGEST_FIRST).gather(Gatherers.windowFixed(shapesPerBucket)))
+                        shapes.stream()
+                                .sorted(LARGEST_FIRST)
+                                .gather(Gatherers.windowFixed(shapesPerBucket)))
                 .map(CapacityHistogram::mean)
                 .toList();
     }

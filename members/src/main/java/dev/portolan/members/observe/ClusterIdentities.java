@@ -45,7 +45,8 @@ public final class ClusterIdentities implements IdentityClaims {
         if (response.code() == 404) {
             return Optional.empty();
         }
-        return Optional.of(cluster.api().requireSuccess("get namespace kube-system", response).uid())
+        return Optional.of(
+                        cluster.api().requireSuccess("get namespace kube-system", response).uid())
                 .filter(uid -> !uid.isEmpty());
     }
 
@@ -61,7 +62,8 @@ public final class ClusterIdentities implements IdentityClaims {
     }
 
     private synchronized Optional<ClusterName> tryClaim(ClusterName member, String clusterId) {
-        Optional<StoredObject> claimant = store.get(MemberCluster.key(member), ReadConsistency.LOCAL);
+        Optional<StoredObject> claimant =
+                store.get(MemberCluster.key(member), ReadConsistency.LOCAL);
         Optional<StoredObject> holder =
                 claimant.filter(object -> holds(object, clusterId)).or(() -> findHolder(clusterId));
         if (claimant.isEmpty() || (holder.isPresent() && !holder.equals(claimant))) {
@@ -74,10 +76,13 @@ public final class ClusterIdentities implements IdentityClaims {
         }
         Document claimed =
                 stored.edit(root ->
-                        root.withObject("/status").put("clusterId", clusterId).put("endpoint", endpoint));
+                        root.withObject("/status")
+                                .put("clusterId", clusterId)
+                                .put("endpoint", endpoint));
         try {
             WriteOutcome outcome =
-                    store.write(Write.update(claimant.get().key(), claimed, claimant.get().revision()));
+                    store.write(
+                            Write.update(claimant.get().key(), claimed, claimant.get().revision()));
             return outcome instanceof WriteOutcome.Written ? Optional.of(member) : Optional.empty();
         } catch (StoreException e) {
             LOG.debug("event=cluster-id-not-stored member={} reason={}", member, e.reason());

@@ -36,8 +36,8 @@ public final class HealthEvents {
     private String reportProblem = "";
 
     /**
- * @param stored the stored MemberCluster; its existing conditions cause no new events
- */
+     * @param stored the stored MemberCluster; its existing conditions cause no new events
+     */
     HealthEvents(ClusterName member, Optional<MemberCluster> stored, Recorder recorder) {
         this.member = member;
         this.recorder = recorder;
@@ -47,7 +47,8 @@ public final class HealthEvents {
         stored.ifPresent(cluster ->
                 cluster.status()
                         .conditions()
-                        .forEach(condition -> lastReasons.put(condition.type(), condition.reason())));
+                        .forEach(condition ->
+                                lastReasons.put(condition.type(), condition.reason())));
     }
 
     synchronized void onProbe(MemberView.Health health) {
@@ -83,8 +84,9 @@ public final class HealthEvents {
     }
 
     /**
- * Records a change of the Serving condition, which explains why the workloads of a member that is not Ready stay or move.
- */
+     * Records a change of the Serving condition, which explains why the workloads of a member that
+     * is not Ready stay or move.
+     */
     synchronized void onStoredStatus(MemberCluster cluster) {
         if (cluster.isReady()) {
             lastReasons.remove(MemberCluster.SERVING);

@@ -31,9 +31,10 @@ final class HeartbeatTracker {
     }
 
     /**
- * Records a read of the Lease.
- * @param renewTime the Lease's {@code spec.renewTime}; empty if there is no Lease
- */
+     * Records a read of the Lease.
+     *
+     * @param renewTime the Lease's {@code spec.renewTime}; empty if there is no Lease
+     */
     void recordLease(Optional<Instant> renewTime, Instant now) {
         boolean hasNewHeartbeat =
                 health.equals(AgentHealth.UNKNOWN)

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The memory budget of one member cluster's informer caches. A namespace whose usage across all members reaches half of this budget is <i>truncated</i>: the caches of its large types stop growing, so that other namespaces can still be observed. Thread-safe.
+ * The memory budget of one member cluster's informer caches. A namespace whose usage across all
+ * members reaches half of this budget is <i>truncated</i>: the caches of its large types stop
+ * growing, so that other namespaces can still be observed. Thread-safe.
  */
 final class InformerCacheBudget {
-    /**
- * The overhead of an object's key and of its map entries in the cache and in snapshots.
- */
+    /** The overhead of an object's key and of its map entries in the cache and in snapshots. */
     private static final int BYTES_PER_OBJECT = 256;
 
     /**
@@ -49,8 +49,9 @@ final class InformerCacheBudget {
     }
 
     /**
- * Charges a change to the budget if it fits; null means an absent object. Shrinking always fits.
- */
+     * Charges a change to the budget if it fits; null means an absent object. Shrinking always
+     * fits.
+     */
     synchronized Admission tryReplace(
             ResourceKey key, @Nullable Document before, @Nullable Document after) {
         long growthBytes = bytes(key, after) - bytes(key, before);
@@ -66,7 +67,8 @@ final class InformerCacheBudget {
             return Admission.MEMBER_FULL;
         }
         usedBytes += growthBytes;
-        fleetUsage.update(key.namespace(), bytesOf(key.namespace()), bytesOf(key.namespace()) + growthBytes);
+        fleetUsage.update(
+                key.namespace(), bytesOf(key.namespace()), bytesOf(key.namespace()) + growthBytes);
         bytesByNamespace.merge(key.namespace(), growthBytes, InformerCacheBudget::sumUnlessZero);
         bytesByType.merge(account, growthBytes, InformerCacheBudget::sumUnlessZero);
         return Admission.ACCEPTED;
@@ -76,9 +78,7 @@ final class InformerCacheBudget {
         return maxBytes;
     }
 
-    /**
- * Returns the namespaces for which the caches have dropped a change.
- */
+    /** Returns the namespaces for which the caches have dropped a change. */
     synchronized Set<Namespace> truncatedNamespaces() {
         return Set.copyOf(bytesAtTruncation.keySet());
     }

@@ -60,9 +60,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
         return objects;
     }
 
-    /**
- * Returns true if the member's budget was exceeded. The store then ignores all changes.
- */
+    /** Returns true if the member's budget was exceeded. The store then ignores all changes. */
     boolean hasOverflowed() {
         return overflowed;
     }

@@ -2,8 +2,8 @@ package dev.portolan.members.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.MemberStorageClass;
+import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
@@ -21,23 +21,24 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Computes a member cluster's {@link MemberInventory} from its nodes, pods and storage classes. An impossible value, such as a negative quantity, quarantines the whole result. Pure.
+ * Computes a member cluster's {@link MemberInventory} from its nodes, pods and storage classes. An
+ * impossible value, such as a negative quantity, quarantines the whole result. Pure.
  */
 final class InventoryCollector {
     static final ResourceType STORAGE_CAPACITIES =
             new ResourceType("storage.k8s.io", "csistoragecapacities");
-    private static final String DEFAULT_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class";
+    private static final String DEFAULT_CLASS_ANNOTATION =
+            "storageclass.kubernetes.io/is-default-class";
 
-    /**
- * The capacity assumed for a storage class whose CSI driver publishes none.
- */
+    /** The capacity assumed for a storage class whose CSI driver publishes none. */
     private static final Bytes UNLIMITED = new Bytes(Long.MAX_VALUE);
 
     private InventoryCollector() {}
 
     /**
- * @param isPlaced tests whether a workload belongs to a Placement of this federation; the pods of other workloads are foreign load
- */
+     * @param isPlaced tests whether a workload belongs to a Placement of this federation; the pods
+     *     of other workloads are foreign load
+     */
     static MemberInventory.Validation collect(
             MemberSnapshot snapshot,
             String version,
@@ -73,9 +74,11 @@ final class InventoryCollector {
     }
 
     /**
- * Returns the requests that count against the pod's node. A pod with {@code nodeName} bypasses the scheduler, so it can name nodes and resources that do not exist.
- */
-    private static ResourceVector effectiveRequests(PodIndex.RunningPod pod, MemberSnapshot snapshot) {
+     * Returns the requests that count against the pod's node. A pod with {@code nodeName} bypasses
+     * the scheduler, so it can name nodes and resources that do not exist.
+     */
+    private static ResourceVector effectiveRequests(
+            PodIndex.RunningPod pod, MemberSnapshot snapshot) {
         Optional<Document> node = snapshot.find(ResourceKey.of(ResourceType.NODES, pod.node()));
         if (node.isEmpty()) {
             return ResourceVector.ZERO;
@@ -102,9 +105,7 @@ final class InventoryCollector {
         }
     }
 
-    /**
- * Returns one shape for each schedulable node.
- */
+    /** Returns one shape for each schedulable node. */
     private static List<NodeShape> schedulableNodes(
             List<NodePools.Group> pools, Map<String, ResourceVector> usedByNode) {
         List<NodeShape> nodes = new ArrayList<>();
@@ -113,7 +114,8 @@ final class InventoryCollector {
                 if (isSchedulable(node)) {
                     ResourceVector allocatable = allocatableOf(node);
                     ResourceVector free =
-                            allocatable.minus(usedByNode.getOrDefault(node.name(), ResourceVector.ZERO));
+                            allocatable.minus(
+                                    usedByNode.getOrDefault(node.name(), ResourceVector.ZERO));
                     nodes.add(new NodeShape(allocatable, free.max(ResourceVector.ZERO), 1, pool));
                 }
             }
@@ -152,7 +154,8 @@ final class InventoryCollector {
         }
         List<MemberStorageClass> offers = new ArrayList<>();
         for (Document storageClass : snapshot.all(ResourceType.STORAGE_CLASSES)) {
-            JsonNode isDefault = storageClass.at("metadata", "annotations").path(DEFAULT_CLASS_ANNOTATION);
+            JsonNode isDefault =
+                    storageClass.at("metadata", "annotations").path(DEFAULT_CLASS_ANNOTATION);
             offers.add(
                     new MemberStorageClass(
                             storageClass.name(),

@@ -10,8 +10,9 @@ import java.util.Map;
 /** Filters out changes of latency that are too small to change a decision. Pure. */
 public final class LatencyJitter {
     /**
- * A change of the median is jitter if it is below this fraction or below {@link #JITTER_MILLIS}.
- */
+     * A change of the median is jitter if it is below this fraction or below {@link
+     * #JITTER_MILLIS}.
+     */
     private static final double JITTER_FRACTION = 0.10;
 
     private static final double JITTER_MILLIS = 0.5;
@@ -19,7 +20,8 @@ public final class LatencyJitter {
     private LatencyJitter() {}
 
     /** Returns the new samples, each replaced by its predecessor if they differ only by jitter. */
-    public static List<LatencySample> filter(List<LatencySample> before, List<LatencySample> measured) {
+    public static List<LatencySample> filter(
+            List<LatencySample> before, List<LatencySample> measured) {
         Map<ClusterName, LatencySample> previousByPeer = new HashMap<>();
         before.forEach(sample -> previousByPeer.put(sample.to(), sample));
         return measured.stream()

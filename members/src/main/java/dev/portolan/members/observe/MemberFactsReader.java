@@ -22,8 +22,9 @@ import java.util.function.BinaryOperator;
 /** Reads the {@link MemberFacts} from a member's objects. Pure. */
 final class MemberFactsReader {
     /**
- * Limits the size of a MemberCluster. Adopted workloads leave the list, so the remaining ones appear later.
- */
+     * Limits the size of a MemberCluster. Adopted workloads leave the list, so the remaining ones
+     * appear later.
+     */
     private static final int MAX_ADOPTABLE = 5_000;
 
     private MemberFactsReader() {}
@@ -58,14 +59,16 @@ final class MemberFactsReader {
             MemberSnapshot snapshot, FederationUid federation) {
         TreeMap<String, Integer> replicas = new TreeMap<>();
         snapshot.objects().keySet().stream()
-                .filter(type -> DesiredObject.isWorkload(type) || type.equals(ResourceType.CRON_JOBS))
+                .filter(type ->
+                        DesiredObject.isWorkload(type) || type.equals(ResourceType.CRON_JOBS))
                 .flatMap(type -> snapshot.all(type).stream())
                 .filter(object ->
                         ManagedMetadata.isManagedByOtherFederation(object, federation)
                                 && !object.has("metadata", "ownerReferences"))
                 .forEach(object ->
                         replicas.put(
-                                WorkloadAdoption.id(object.namespace(), object.kind(), object.name()),
+                                WorkloadAdoption.id(
+                                        object.namespace(), object.kind(), object.name()),
                                 object.at("spec", "replicas").asInt(1)));
         while (replicas.size() > MAX_ADOPTABLE) {
             replicas.pollLastEntry();

@@ -1,15 +1,17 @@
 package dev.portolan.members.observe;
 
+import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
-import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.quantity.ResourceVector;
 
 import java.util.List;
 import java.util.Set;
 
 /**
- * The capacity and capabilities of a member cluster. The components are those of {@code MemberCluster.status}.
+ * The capacity and capabilities of a member cluster. The components are those of {@code
+ * MemberCluster.status}.
+ *
  * @param foreign the resources requested by pods that this federation did not place
  */
 public record MemberInventory(
@@ -27,15 +29,11 @@ public record MemberInventory(
         storage = List.copyOf(storage);
     }
 
-    /**
- * The result of validating a collected inventory.
- */
+    /** The result of validating a collected inventory. */
     sealed interface Validation {}
 
     record Valid(MemberInventory inventory) implements Validation {}
 
-    /**
- * An inventory that was rejected for an impossible value, such as a negative quantity.
- */
+    /** An inventory that was rejected for an impossible value, such as a negative quantity. */
     record Quarantined(String reason) implements Validation {}
 }

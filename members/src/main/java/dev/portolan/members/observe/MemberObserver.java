@@ -6,8 +6,8 @@ import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.apply.DesiredState;
 import dev.portolan.members.connect.ApiCatalog;
-import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.LoopSignal;
+import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.observe.MemberWatches.SyncRequirement;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberException;
@@ -26,7 +26,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Watches the objects of one member cluster and publishes the derived state to the {@link MemberStatusCache}. The {@link MemberProber} connects and disconnects it; another thread calls {@link #observe} after each change.
+ * Watches the objects of one member cluster and publishes the derived state to the {@link
+ * MemberStatusCache}. The {@link MemberProber} connects and disconnects it; another thread calls
+ * {@link #observe} after each change.
  */
 public final class MemberObserver implements AutoCloseable {
     private static final Set<ResourceType> UNFILTERED_TYPES =
@@ -84,9 +86,7 @@ public final class MemberObserver implements AutoCloseable {
         this.watches = new MemberWatches(connection, statusCache.cacheUsage());
     }
 
-    /**
- * Returns the signal that the watches raise when {@link #observe} should run again.
- */
+    /** Returns the signal that the watches raise when {@link #observe} should run again. */
     public LoopSignal changeSignal() {
         return changeSignal;
     }
@@ -119,7 +119,8 @@ public final class MemberObserver implements AutoCloseable {
         watch(ResourceType.CRON_JOBS, Map.of(), SyncRequirement.OPTIONAL);
         // The claims that a StatefulSet creates lack the federation label, so watch all claims.
         watch(ResourceType.VOLUME_CLAIMS, Map.of(), SyncRequirement.OPTIONAL);
-        LABEL_FILTERED_TYPES.forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
+        LABEL_FILTERED_TYPES.forEach(
+                type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
         watch(
                 ResourceType.EVENTS,
                 ResourceWatch.Scope.withField("reason", PodRefusals.FAILED_CREATE),
@@ -130,26 +131,23 @@ public final class MemberObserver implements AutoCloseable {
         }
     }
 
-    /**
- * Stops all watches after an outage. The status cache keeps the last observation.
- */
+    /** Stops all watches after an outage. The status cache keeps the last observation. */
     synchronized void disconnect() {
-        probation.recordOutage(current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
+        probation.recordOutage(
+                current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
         connected = false;
         current = false;
         watches.close();
     }
 
-    /**
- * Returns true if the status cache has an observation from the running watches.
- */
+    /** Returns true if the status cache has an observation from the running watches. */
     boolean isCurrent() {
         return current;
     }
 
     /**
- * Returns the reason why the member is unusable even though its API server responds, if any.
- */
+     * Returns the reason why the member is unusable even though its API server responds, if any.
+     */
     Optional<ProbeFailure> failure() {
         List<Document> nodes = watches.all(ResourceType.NODES);
         if (current && !nodes.isEmpty() && nodes.stream().noneMatch(InventoryCollector::isReady)) {
@@ -174,8 +172,9 @@ public final class MemberObserver implements AutoCloseable {
     }
 
     /**
- * Stops all watches if one has exceeded the memory budget, because an observation would miss its objects.
- */
+     * Stops all watches if one has exceeded the memory budget, because an observation would miss
+     * its objects.
+     */
     private synchronized void dropOverflowedWatches() {
         if (watches.hasOverflowed()) {
             disconnect();
@@ -212,9 +211,10 @@ public final class MemberObserver implements AutoCloseable {
     }
 
     /**
- * The control cluster's state that an observation depends on.
- * @param appliedTypes additional types of which the member may hold propagated objects
- */
+     * The control cluster's state that an observation depends on.
+     *
+     * @param appliedTypes additional types of which the member may hold propagated objects
+     */
     public record Context(
             DesiredState desiredState,
             Map<ServiceRef, ExportSettings> exports,
@@ -222,15 +222,19 @@ public final class MemberObserver implements AutoCloseable {
             Set<ResourceType> appliedTypes) {}
 
     /**
- * Updates the member's view from the informer caches.
- * @return false, without an update, if the caches have not synced yet
- */
+     * Updates the member's view from the informer caches.
+     *
+     * @return false, without an update, if the caches have not synced yet
+     */
     public synchronized boolean observe(Context context) {
         if (!connected) {
             return false;
         }
-        context.appliedTypes().forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
-        context.desiredState().types().forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
+        context.appliedTypes()
+                .forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
+        context.desiredState()
+                .types()
+                .forEach(type -> watch(type, federationSelector(), SyncRequirement.OPTIONAL));
         MemberSnapshot snapshot = watches.snapshot();
         if (!snapshot.synced()) {
             return false;
@@ -255,14 +259,14 @@ public final class MemberObserver implements AutoCloseable {
         current = true;
         String quarantineReason = statusCache.view(connection.member()).quarantineReason();
         if (!quarantineReason.isEmpty() && !quarantineReason.equals(previousReason)) {
-            warnings.accept("ReportQuarantined", "the member's inventory is invalid and was ignored: " + quarantineReason);
+            warnings.accept(
+                    "ReportQuarantined",
+                    "the member's inventory is invalid and was ignored: " + quarantineReason);
         }
         return true;
     }
 
-    /**
- * Returns the member's ServiceExports from the informer cache.
- */
+    /** Returns the member's ServiceExports from the informer cache. */
     public Collection<Document> exports() {
         return watches.all(ResourceType.SERVICE_EXPORTS);
     }

@@ -4,9 +4,9 @@ import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.apply.ResourceTypeResolver;
+import dev.portolan.members.connect.LoopSignal;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.members.connect.LoopSignal;
 import dev.portolan.members.observe.MemberWatches.SyncRequirement;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -98,9 +98,11 @@ public final class MemberProber implements AutoCloseable {
     }
 
     /**
- * Probes until the thread is interrupted.
- * @throws InterruptedException when the thread is interrupted; the method never returns normally
- */
+     * Probes until the thread is interrupted.
+     *
+     * @throws InterruptedException when the thread is interrupted; the method never returns
+     *     normally
+     */
     public void run() throws InterruptedException {
         while (true) {
             MemberView.Health result = probe().withAgent(heartbeats.health());
@@ -128,7 +130,8 @@ public final class MemberProber implements AutoCloseable {
     private MemberView.Health probe() throws InterruptedException {
         Optional<ProbeFailure> apiFailure = probeApiServer();
         if (Thread.interrupted()) {
-            throw new InterruptedException(); // an interrupted request is not a failure of the member
+            throw new InterruptedException(); // an interrupted request is not a failure of the
+            // member
         }
         Optional<ProbeFailure> failure = apiFailure.or(observer::failure);
         if (failure.isEmpty()) {
@@ -158,7 +161,8 @@ public final class MemberProber implements AutoCloseable {
             boolean agentWasReady = heartbeats.health().isReady();
             heartbeats.recordLease(renewTime(response.body()), clock.instant());
             discoverIfDue(!agentWasReady && heartbeats.health().isReady());
-            Optional<ProbeFailure> identityFailure = identityVerified ? Optional.empty() : verifyIdentity();
+            Optional<ProbeFailure> identityFailure =
+                    identityVerified ? Optional.empty() : verifyIdentity();
             identityVerified = identityFailure.isEmpty();
             if (identityVerified) {
                 startWatches();
@@ -170,8 +174,9 @@ public final class MemberProber implements AutoCloseable {
     }
 
     /**
- * Checks that the endpoint is the cluster that joined, and is not already another member. Runs before the watches start, so a duplicate reports no capacity and gets no writes.
- */
+     * Checks that the endpoint is the cluster that joined, and is not already another member. Runs
+     * before the watches start, so a duplicate reports no capacity and gets no writes.
+     */
     private Optional<ProbeFailure> verifyIdentity() throws InterruptedException {
         Optional<String> id = ClusterIdentities.readClusterId(connection);
         String storedId = storedMember.get().map(member -> member.status().clusterId()).orElse("");
@@ -179,7 +184,8 @@ public final class MemberProber implements AutoCloseable {
             return Optional.of(
                     new ProbeFailure(
                             ProbeFailure.Reason.WrongCluster,
-                            "the endpoint is not the cluster that joined (the UID of kube-system differs)"));
+                            "the endpoint is not the cluster that joined (the UID of kube-system"
+                                    + " differs)"));
         }
         ClusterName holder =
                 id.isEmpty()
@@ -208,8 +214,9 @@ public final class MemberProber implements AutoCloseable {
     }
 
     /**
- * Repeats API discovery periodically, after a CRD change, and for a new agent. An agent is installed with CRDs, which the credentials may not be allowed to watch.
- */
+     * Repeats API discovery periodically, after a CRD change, and for a new agent. An agent is
+     * installed with CRDs, which the credentials may not be allowed to watch.
+     */
     private void discoverIfDue(boolean newAgent) {
         boolean changed = crdsChanged.getAndSet(false);
         if (changed || newAgent || !clock.instant().isBefore(discoveryDue)) {
@@ -267,9 +274,7 @@ public final class MemberProber implements AutoCloseable {
         }
     }
 
-    /**
- * Stops the watches; no agent report reaches the status cache afterwards.
- */
+    /** Stops the watches; no agent report reaches the status cache afterwards. */
     @Override
     public synchronized void close() {
         watches.close();

@@ -9,17 +9,18 @@ import java.util.Optional;
 
 /**
  * Derives a member cluster's {@code Ready} condition from a series of probes.
- * 
- * <p>A Ready member becomes not Ready when its probes have failed for the timeout, or immediately when it denies access. To recover from an outage, it must respond for one probe interval. That period doubles each time the member fails again soon after a recovery, which damps flapping. The agent's heartbeat is ignored, because a crashed agent does not affect workloads.
- * 
+ *
+ * <p>A Ready member becomes not Ready when its probes have failed for the timeout, or immediately
+ * when it denies access. To recover from an outage, it must respond for one probe interval. That
+ * period doubles each time the member fails again soon after a recovery, which damps flapping. The
+ * agent's heartbeat is ignored, because a crashed agent does not affect workloads.
+ *
  * <p>Does no I/O and reads no clock. Not thread-safe.
  */
 final class MemberReadinessTracker {
     private static final String RECOVERING = "Recovering";
 
-    /**
- * An outage within this many heartbeat timeouts of the last recovery counts as a flap.
- */
+    /** An outage within this many heartbeat timeouts of the last recovery counts as a flap. */
     private static final int FLAP_WINDOW_TIMEOUTS = 20;
 
     private static final int MAX_DOUBLINGS = 5;
@@ -48,16 +49,20 @@ final class MemberReadinessTracker {
     }
 
     /**
- * Records a successful probe.
- * @param observed whether the member's objects were read since the connection last broke; a member must not become Ready with replica counts from before the outage
- */
+     * Records a successful probe.
+     *
+     * @param observed whether the member's objects were read since the connection last broke; a
+     *     member must not become Ready with replica counts from before the outage
+     */
     MemberView.Health recordSuccess(boolean observed, Instant now) {
         if (health.liveness() != ProbeLiveness.ANSWERING) {
             respondingSince = now;
         }
         lastSuccess = now;
         boolean recovering = everReady && !ready;
-        if (recovering && needsRecoveryPeriod && now.isBefore(respondingSince.plus(recoveryPeriod()))) {
+        if (recovering
+                && needsRecoveryPeriod
+                && now.isBefore(respondingSince.plus(recoveryPeriod()))) {
             return updateHealth(RECOVERING, recoveryMessage(), ProbeLiveness.ANSWERING, false);
         }
         if (recovering && !observed) {
@@ -73,7 +78,8 @@ final class MemberReadinessTracker {
         ready = true;
         everReady = true;
         needsRecoveryPeriod = false;
-        return updateHealth("MemberAnswers", "the API server answers", ProbeLiveness.ANSWERING, recovering);
+        return updateHealth(
+                "MemberAnswers", "the API server answers", ProbeLiveness.ANSWERING, recovering);
     }
 
     /** Records a failed probe. */
@@ -99,12 +105,14 @@ final class MemberReadinessTracker {
         // write to the store.
         String reason = failure.reason().name();
         boolean repeated = reason.equals(health.reason()) && !failure.isAccessFailure();
-        return updateHealth(reason, repeated ? health.message() : failure.message(), liveness, false);
+        return updateHealth(
+                reason, repeated ? health.message() : failure.message(), liveness, false);
     }
 
     /**
- * Returns true if the timeout has passed and the previous probe also failed. One failure is not enough, because this process may have been paused.
- */
+     * Returns true if the timeout has passed and the previous probe also failed. One failure is not
+     * enough, because this process may have been paused.
+     */
     private boolean hasTimedOut(Instant now) {
         return health.liveness() != ProbeLiveness.ANSWERING
                 && !now.isBefore(lastSuccess.plus(options.heartbeatTimeout()));

@@ -16,6 +16,7 @@ import java.util.Optional;
 
 /**
  * An immutable copy of one member cluster's informer caches. It is not atomic across types.
+ *
  * @param synced whether all caches have synced; until then, a missing object may still exist
  * @param unwatchableTypes types that cannot be listed, each with the reason and the remedy
  */
@@ -32,9 +33,7 @@ public record MemberSnapshot(
         unwatchableTypes = Map.copyOf(unwatchableTypes);
     }
 
-    /**
- * Creates a snapshot without unwatchable types.
- */
+    /** Creates a snapshot without unwatchable types. */
     public MemberSnapshot(Map<ResourceType, Map<ResourceKey, Document>> objects, boolean synced) {
         this(objects, synced, Map.of());
     }
@@ -48,8 +47,10 @@ public record MemberSnapshot(
     }
 
     /**
- * Returns the objects that this federation has applied and that are not being deleted. Objects that merely inherit the federation label are excluded: the EndpointSlices that the member generates for a Service, and objects with an owner.
- */
+     * Returns the objects that this federation has applied and that are not being deleted. Objects
+     * that merely inherit the federation label are excluded: the EndpointSlices that the member
+     * generates for a Service, and objects with an owner.
+     */
     public Map<ResourceKey, Document> managedObjects(FederationUid federation) {
         Map<ResourceKey, Document> managed = new HashMap<>();
         objects.forEach((type, byKey) ->
@@ -69,8 +70,9 @@ public record MemberSnapshot(
     }
 
     /**
- * Returns true for a ServiceImport owner. Portolan manages imported EndpointSlices although their ServiceImport owns them (KEP-1645).
- */
+     * Returns true for a ServiceImport owner. Portolan manages imported EndpointSlices although
+     * their ServiceImport owns them (KEP-1645).
+     */
     private static boolean isServiceImport(JsonNode owner) {
         return owner.path("kind").asText().equals("ServiceImport");
     }

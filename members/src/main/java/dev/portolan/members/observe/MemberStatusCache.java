@@ -1,8 +1,8 @@
 package dev.portolan.members.observe;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.members.apply.MemberReplicaCounts;
 import dev.portolan.members.apply.DesiredObject;
+import dev.portolan.members.apply.MemberReplicaCounts;
 import dev.portolan.members.connect.ChangedKeys;
 import dev.portolan.members.connect.MemberConnectionRegistry;
 import dev.portolan.model.cluster.ClusterName;
@@ -22,7 +22,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
 /**
- * The leader's in-memory cache of the latest {@link MemberView} of every member cluster. The probe, observe and apply loops update it, and status reports are built from it. Thread-safe; views are immutable.
+ * The leader's in-memory cache of the latest {@link MemberView} of every member cluster. The probe,
+ * observe and apply loops update it, and status reports are built from it. Thread-safe; views are
+ * immutable.
  */
 public final class MemberStatusCache {
     private final ConcurrentSkipListMap<ClusterName, MemberView> views =
@@ -31,8 +33,10 @@ public final class MemberStatusCache {
     private final FleetCacheUsage cacheUsage = new FleetCacheUsage();
 
     // The replica counts of workloads, indexed by member and by workload; guarded by this.
-    private final Map<ClusterName, Map<ResourceKey, MemberReplicaCounts>> countsByMember = new HashMap<>();
-    private final Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> countsByWorkload = new HashMap<>();
+    private final Map<ClusterName, Map<ResourceKey, MemberReplicaCounts>> countsByMember =
+            new HashMap<>();
+    private final Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> countsByWorkload =
+            new HashMap<>();
     private @Nullable Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> countsSnapshot;
 
     /** Receives each change of a view, on the thread that made it. Must not block. */
@@ -74,10 +78,9 @@ public final class MemberStatusCache {
         update(member, view -> view.withProblems(problems));
     }
 
-    /**
- * Marks a member as not Ready because no connection to it can be opened.
- */
-    public void setUnusable(ClusterName member, MemberConnectionRegistry.Reason reason, String message) {
+    /** Marks a member as not Ready because no connection to it can be opened. */
+    public void setUnusable(
+            ClusterName member, MemberConnectionRegistry.Reason reason, String message) {
         update(
                 member,
                 view ->
@@ -86,9 +89,7 @@ public final class MemberStatusCache {
                                         false, reason.name(), message, ProbeLiveness.NOT_PROBED)));
     }
 
-    /**
- * Removes a member that has left the federation.
- */
+    /** Removes a member that has left the federation. */
     public synchronized void remove(ClusterName member) {
         views.remove(member);
         publish(member);
@@ -103,8 +104,9 @@ public final class MemberStatusCache {
     }
 
     /**
- * Returns an immutable snapshot of each workload's replica counts in the Ready members. It is at least as recent as any view read earlier.
- */
+     * Returns an immutable snapshot of each workload's replica counts in the Ready members. It is
+     * at least as recent as any view read earlier.
+     */
     public synchronized Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts() {
         if (countsSnapshot == null) {
             countsSnapshot = ImmutableCopy.of(countsByWorkload);
@@ -132,7 +134,9 @@ public final class MemberStatusCache {
     }
 
     private static int appliedShare(MemberView view, ResourceKey key) {
-        return Optional.ofNullable(view.managedObjects().get(key)).flatMap(ManagedMetadata::share).orElse(0);
+        return Optional.ofNullable(view.managedObjects().get(key))
+                .flatMap(ManagedMetadata::share)
+                .orElse(0);
     }
 
     private static Map<ResourceKey, MemberReplicaCounts> replicaCountsIn(MemberView view) {
@@ -143,7 +147,8 @@ public final class MemberStatusCache {
                         counts.put(
                                 key,
                                 view.facts().autoscalers().containsKey(key)
-                                        ? report.replicaCounts().adjustedForAutoscaler(appliedShare(view, key))
+                                        ? report.replicaCounts()
+                                                .adjustedForAutoscaler(appliedShare(view, key))
                                         : report.replicaCounts());
                     }
                 });

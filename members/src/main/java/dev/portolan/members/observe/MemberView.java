@@ -16,7 +16,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The leader's current knowledge of one member cluster. The probe, observe and apply loops each contribute a part. Immutable.
+ * The leader's current knowledge of one member cluster. The probe, observe and apply loops each
+ * contribute a part. Immutable.
+ *
  * @param inventory the latest valid inventory
  * @param quarantineReason the reason why the latest inventory was rejected; empty if it was valid
  * @param agentReport the agent's latest latency and reachability measurements
@@ -74,8 +76,10 @@ public record MemberView(
         }
 
         /**
- * Returns true if objects may be applied and deleted. Writes pause briefly after a recovery, so that replicas that the scheduler is about to reassign to the member are not deleted.
- */
+         * Returns true if objects may be applied and deleted. Writes pause briefly after a
+         * recovery, so that replicas that the scheduler is about to reassign to the member are not
+         * deleted.
+         */
         public boolean acceptsWrites() {
             return ready.orElse(false) && !justRecovered;
         }

@@ -23,16 +23,18 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * Derives the inventory, workload reports and service reports of a {@link MemberView} from a member cluster's objects. Pure.
+ * Derives the inventory, workload reports and service reports of a {@link MemberView} from a member
+ * cluster's objects. Pure.
  */
 final class MemberViewBuilder {
     private MemberViewBuilder() {}
 
     /**
- * @param exports the federation-wide service exports
- * @param version the Kubernetes version from {@code /version}
- * @param readyLimit gives the maximum number of a workload's pods that a move may count as ready
- */
+     * @param exports the federation-wide service exports
+     * @param version the Kubernetes version from {@code /version}
+     * @param readyLimit gives the maximum number of a workload's pods that a move may count as
+     *     ready
+     */
     record Input(
             ClusterName member,
             MemberSnapshot snapshot,
@@ -44,9 +46,7 @@ final class MemberViewBuilder {
             Set<String> apis,
             ToIntFunction<List<Document>> readyLimit) {}
 
-    /**
- * Returns the view updated from the snapshot.
- */
+    /** Returns the view updated from the snapshot. */
     static MemberView build(MemberView before, Input input) {
         MemberSnapshot snapshot = input.snapshot();
         Map<ResourceKey, Document> managedObjects = snapshot.managedObjects(input.federation());
@@ -66,7 +66,9 @@ final class MemberViewBuilder {
                         inventory,
                         namespaces,
                         withRefusalsAndReadiness(
-                                workloads(snapshot, managedObjects, input.desiredState()), managedObjects, input),
+                                workloads(snapshot, managedObjects, input.desiredState()),
+                                managedObjects,
+                                input),
                         managedObjects,
                         ServiceReports.of(
                                 input.member(),
@@ -78,18 +80,21 @@ final class MemberViewBuilder {
     }
 
     /**
- * Returns true for another federation's workload. Its pods do not count as foreign load, because the Placement that adopts them must be able to reserve their capacity.
- */
+     * Returns true for another federation's workload. Its pods do not count as foreign load,
+     * because the Placement that adopts them must be able to reserve their capacity.
+     */
     private static boolean isAdoptable(Input input, ResourceKey rootOwner) {
         return input.snapshot()
                 .find(rootOwner)
-                .filter(workload -> ManagedMetadata.isManagedByOtherFederation(workload, input.federation()))
+                .filter(workload ->
+                        ManagedMetadata.isManagedByOtherFederation(workload, input.federation()))
                 .isPresent();
     }
 
     /**
- * Returns true if a Placement covers the workload, and its object in the member is either managed by this federation or already deleted.
- */
+     * Returns true if a Placement covers the workload, and its object in the member is either
+     * managed by this federation or already deleted.
+     */
     private static boolean isPlaced(
             DesiredState desiredState,
             Map<ResourceKey, Document> managedObjects,
@@ -100,7 +105,9 @@ final class MemberViewBuilder {
     }
 
     private static Map<ResourceKey, WorkloadReport> workloads(
-            MemberSnapshot snapshot, Map<ResourceKey, Document> managedObjects, DesiredState desiredState) {
+            MemberSnapshot snapshot,
+            Map<ResourceKey, Document> managedObjects,
+            DesiredState desiredState) {
         Map<ResourceKey, ResourceVector> used = new HashMap<>();
         Map<ResourceKey, Integer> running = new HashMap<>();
         Map<ResourceKey, WorkloadReport.UnschedulablePods> unschedulable = new HashMap<>();
@@ -136,10 +143,12 @@ final class MemberViewBuilder {
             }
         });
         running.forEach((rootOwner, pods) -> {
-            if (!workloads.containsKey(rootOwner) && isPlaced(desiredState, managedObjects, snapshot, rootOwner)) {
+            if (!workloads.containsKey(rootOwner)
+                    && isPlaced(desiredState, managedObjects, snapshot, rootOwner)) {
                 workloads.put(
                         rootOwner,
-                        WorkloadReport.ofOrphanedPods(used.getOrDefault(rootOwner, ResourceVector.ZERO), pods));
+                        WorkloadReport.ofOrphanedPods(
+                                used.getOrDefault(rootOwner, ResourceVector.ZERO), pods));
             }
         });
         return workloads;

@@ -31,7 +31,8 @@ final class MemberWatches implements AutoCloseable {
 
     private record Entry(ResourceWatch watch, SyncRequirement requirement) {
         boolean isRequired() {
-            return requirement == SyncRequirement.REQUIRED || (requirement == SyncRequirement.UNLESS_DENIED && !watch.isDenied());
+            return requirement == SyncRequirement.REQUIRED
+                    || (requirement == SyncRequirement.UNLESS_DENIED && !watch.isDenied());
         }
 
         boolean isSyncedOrSkippable() {
@@ -48,7 +49,8 @@ final class MemberWatches implements AutoCloseable {
     MemberWatches(MemberConnection connection, FleetCacheUsage fleetUsage) {
         this.connection = connection;
         this.fleetUsage = fleetUsage;
-        this.budget = new InformerCacheBudget(MemberClientFactory.MEMORY_PER_MEMBER_BYTES, fleetUsage);
+        this.budget =
+                new InformerCacheBudget(MemberClientFactory.MEMORY_PER_MEMBER_BYTES, fleetUsage);
     }
 
     /**
@@ -56,7 +58,11 @@ final class MemberWatches implements AutoCloseable {
      *
      * @param onChange called after every change; must not block
      */
-    void watch(ResourceType type, ResourceWatch.Scope scope, SyncRequirement requirement, Runnable onChange) {
+    void watch(
+            ResourceType type,
+            ResourceWatch.Scope scope,
+            SyncRequirement requirement,
+            Runnable onChange) {
         requestedTypes.add(type);
         if (watches.containsKey(type)) {
             return;
@@ -90,13 +96,13 @@ final class MemberWatches implements AutoCloseable {
         });
     }
 
-    /**
- * Copies the synced caches, and records the reason for each type that cannot be listed.
- */
+    /** Copies the synced caches, and records the reason for each type that cannot be listed. */
     MemberSnapshot snapshot() {
         Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
         Map<ResourceType, String> unwatchable = new HashMap<>();
-        boolean synced = !watches.isEmpty() && watches.values().stream().allMatch(Entry::isSyncedOrSkippable);
+        boolean synced =
+                !watches.isEmpty()
+                        && watches.values().stream().allMatch(Entry::isSyncedOrSkippable);
         for (ResourceType type : requestedTypes) {
             Entry entry = watches.get(type);
             if (entry == null) {
@@ -123,9 +129,7 @@ final class MemberWatches implements AutoCloseable {
         return entry == null ? List.of() : List.copyOf(entry.watch().objects().values());
     }
 
-    /**
- * Returns the failure to list a required type, if any.
- */
+    /** Returns the failure to list a required type, if any. */
     Optional<ProbeFailure> listFailure() {
         return watches.values().stream()
                 .filter(Entry::isRequired)

@@ -29,7 +29,8 @@ final class NodePools {
     static final int MAX_POOLS = 32;
     private static final int MAX_LABELS = 200;
     private static final int MAX_MIXED_VALUES = 16;
-    private static final Set<String> PLATFORM_LABELS = Set.of("kubernetes.io/arch", "kubernetes.io/os");
+    private static final Set<String> PLATFORM_LABELS =
+            Set.of("kubernetes.io/arch", "kubernetes.io/os");
 
     private NodePools() {}
 
@@ -103,7 +104,9 @@ final class NodePools {
         return values.entrySet().stream()
                 .sorted(
                         Comparator.comparingInt(label ->
-                                PLATFORM_LABELS.contains(label.getKey()) ? 0 : label.getValue().size()))
+                                PLATFORM_LABELS.contains(label.getKey())
+                                        ? 0
+                                        : label.getValue().size()))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The scheduled and the unschedulable pods of a member cluster, each resolved to its top-level owner.
+ * The scheduled and the unschedulable pods of a member cluster, each resolved to its top-level
+ * owner.
+ *
  * @param pods the pods that are bound to a node and have not terminated
  * @param pending the unschedulable pods
  */
@@ -33,18 +35,20 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
     }
 
     /**
- * @param rootOwner the top-level controller, such as the Deployment of the pod's ReplicaSet; the pod itself if it has none
- */
+     * @param rootOwner the top-level controller, such as the Deployment of the pod's ReplicaSet;
+     *     the pod itself if it has none
+     */
     record RunningPod(Document pod, String node, ResourceVector requests, ResourceKey rootOwner) {}
 
     /**
- * @param message the message of the member's scheduler
- */
+     * @param message the message of the member's scheduler
+     */
     record PendingPod(ResourceKey rootOwner, Instant since, String message) {}
 
     /**
- * @throws IllegalArgumentException if a pod's request is not a valid quantity; the message names the pod
- */
+     * @throws IllegalArgumentException if a pod's request is not a valid quantity; the message
+     *     names the pod
+     */
     static PodIndex of(MemberSnapshot snapshot) {
         List<RunningPod> running = new ArrayList<>();
         List<PendingPod> pending = new ArrayList<>();
@@ -66,9 +70,7 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
         return new PodIndex(running, pending);
     }
 
-    /**
- * Groups the pods that have not terminated by their top-level owner.
- */
+    /** Groups the pods that have not terminated by their top-level owner. */
     static Map<ResourceKey, List<Document>> byWorkload(MemberSnapshot snapshot) {
         return snapshot.all(ResourceType.PODS).stream()
                 .filter(pod -> !TERMINAL_PHASES.contains(pod.text("status", "phase")))

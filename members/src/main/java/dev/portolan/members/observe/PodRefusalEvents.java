@@ -25,9 +25,7 @@ public final class PodRefusalEvents {
         this.events = events;
     }
 
-    /**
- * Reports the refusals that are new since the previous call.
- */
+    /** Reports the refusals that are new since the previous call. */
     public void record(MemberView view, DesiredState desiredState) {
         Set<ResourceKey> refused = new HashSet<>();
         view.workloads()

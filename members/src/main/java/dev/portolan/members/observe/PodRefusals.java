@@ -38,10 +38,12 @@ final class PodRefusals {
     }
 
     /**
- * Returns the refusal that currently blocks a workload, if any.
- * @param pods the workload's pods that have not terminated
- */
-    Optional<WorkloadReport.Refused> find(ResourceType type, Document workload, List<Document> pods) {
+     * Returns the refusal that currently blocks a workload, if any.
+     *
+     * @param pods the workload's pods that have not terminated
+     */
+    Optional<WorkloadReport.Refused> find(
+            ResourceType type, Document workload, List<Document> pods) {
         boolean lacksReplicas = pods.size() < workload.at("spec", "replicas").asInt(1);
         if (type.equals(ResourceType.DEPLOYMENTS) || type.equals(ResourceType.REPLICA_SETS)) {
             return trueConditions(workload)
@@ -60,7 +62,9 @@ final class PodRefusals {
         }
         if (type.equals(ResourceType.JOBS) && pods.size() < desiredJobPods(workload)) {
             boolean started =
-                    !pods.isEmpty() || statusCount(workload, "succeeded") + statusCount(workload, "failed") > 0;
+                    !pods.isEmpty()
+                            || statusCount(workload, "succeeded") + statusCount(workload, "failed")
+                                    > 0;
             return fromEvent(workload, pods, !started);
         }
         if (type.equals(ResourceType.DAEMON_SETS)
@@ -89,8 +93,9 @@ final class PodRefusals {
     }
 
     /**
- * Returns the number of pods that a Job should run. Any true condition means that it is suspended, terminating or finished, and needs none.
- */
+     * Returns the number of pods that a Job should run. Any true condition means that it is
+     * suspended, terminating or finished, and needs none.
+     */
     private static int desiredJobPods(Document job) {
         if (trueConditions(job).findAny().isPresent()) {
             return 0;

@@ -16,21 +16,26 @@ final class PodRequests {
     private PodRequests() {}
 
     /**
- * Returns a pod's requests, which {@link CachedFields} has summed into one container, plus one unit of the resource {@code pods}.
- * @throws IllegalArgumentException if a request is not a quantity
- */
+     * Returns a pod's requests, which {@link CachedFields} has summed into one container, plus one
+     * unit of the resource {@code pods}.
+     *
+     * @throws IllegalArgumentException if a request is not a quantity
+     */
     static ResourceVector of(JsonNode podSpec) {
-        return parseResourceList(podSpec.path("containers").path(0).path("resources").path("requests"))
+        return parseResourceList(
+                        podSpec.path("containers").path(0).path("resources").path("requests"))
                 .plus(ONE_POD);
     }
 
     /**
- * Parses a Kubernetes resource list.
- * @throws IllegalArgumentException if an amount is negative or not a quantity
- */
+     * Parses a Kubernetes resource list.
+     *
+     * @throws IllegalArgumentException if an amount is negative or not a quantity
+     */
     static ResourceVector parseResourceList(JsonNode amounts) {
         Map<String, String> quantities = new HashMap<>();
-        amounts.properties().forEach(entry -> quantities.put(entry.getKey(), entry.getValue().asText()));
+        amounts.properties()
+                .forEach(entry -> quantities.put(entry.getKey(), entry.getValue().asText()));
         return requireNonNegative(ResourceVector.parse(quantities));
     }
 
@@ -42,7 +47,8 @@ final class PodRequests {
                         || amounts.pods() < 0
                         || amounts.extended().values().stream().anyMatch(amount -> amount < 0);
         if (negative) {
-            throw new IllegalArgumentException("resource quantities must not be negative: " + amounts.toResourceList());
+            throw new IllegalArgumentException(
+                    "resource quantities must not be negative: " + amounts.toResourceList());
         }
         return amounts;
     }

@@ -7,6 +7,7 @@ import java.security.cert.CertificateException;
 
 /**
  * The reason why a health probe found a member cluster unusable.
+ *
  * @param detail the error message of the API server or the network stack
  */
 record ProbeFailure(Reason reason, String detail) {
@@ -23,7 +24,9 @@ record ProbeFailure(Reason reason, String detail) {
                 ProbeLiveness.REFUSING,
                 "check the member's API server and etcd with `kubectl get --raw"
                         + " '/readyz?verbose'`"),
-        TooLarge(ProbeLiveness.REFUSING, "delete objects in the member, or raise the Java heap size"),
+        TooLarge(
+                ProbeLiveness.REFUSING,
+                "delete objects in the member, or raise the Java heap size"),
         Throttled(
                 ProbeLiveness.REFUSING,
                 "lower the load on the member's API server, or give Portolan a FlowSchema of higher"
@@ -32,11 +35,14 @@ record ProbeFailure(Reason reason, String detail) {
                 ProbeLiveness.REFUSING,
                 "run `portolan join` again, or update the Secret in spec.credentialsRef"),
         DuplicateCluster(
-                ProbeLiveness.REFUSING, "delete this MemberCluster, or point it at another cluster"),
+                ProbeLiveness.REFUSING,
+                "delete this MemberCluster, or point it at another cluster"),
         WrongCluster(
                 ProbeLiveness.NONE,
                 "correct the endpoint; if the cluster was rebuilt, unjoin it and join it again"),
-        Forbidden(ProbeLiveness.REFUSING, "grant the missing permission, or run `portolan join` again");
+        Forbidden(
+                ProbeLiveness.REFUSING,
+                "grant the missing permission, or run `portolan join` again");
 
         final ProbeLiveness liveness;
         private final String remedy;
@@ -47,9 +53,7 @@ record ProbeFailure(Reason reason, String detail) {
         }
     }
 
-    /**
- * Classifies an unexpected response.
- */
+    /** Classifies an unexpected response. */
     static ProbeFailure of(MemberApi.Response response) {
         return of(response.code(), response.body().kind().equals("Status"), response.message());
     }
@@ -86,8 +90,9 @@ record ProbeFailure(Reason reason, String detail) {
     }
 
     /**
- * Returns true if the failure lasts until the credentials, permissions or endpoint are corrected.
- */
+     * Returns true if the failure lasts until the credentials, permissions or endpoint are
+     * corrected.
+     */
     boolean isAccessFailure() {
         return reason == Reason.CredentialsInvalid
                 || reason == Reason.Forbidden
@@ -95,9 +100,7 @@ record ProbeFailure(Reason reason, String detail) {
                 || reason == Reason.DuplicateCluster;
     }
 
-    /**
- * Returns the condition's message: the detail and the remedy.
- */
+    /** Returns the condition's message: the detail and the remedy. */
     String message() {
         return detail + "; " + reason.remedy;
     }

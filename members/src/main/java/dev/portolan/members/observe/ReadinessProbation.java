@@ -30,9 +30,11 @@ final class ReadinessProbation {
     }
 
     /**
- * Records an outage.
- * @param lastSeen the pods before the outage; if unknown, the pods of the next observation are used
- */
+     * Records an outage.
+     *
+     * @param lastSeen the pods before the outage; if unknown, the pods of the next observation are
+     *     used
+     */
     void recordOutage(Optional<Collection<Document>> lastSeen) {
         lacksBaseline = lastSeen.isEmpty() && (lacksBaseline || !active);
         lastSeen.ifPresent(this::markStale);
@@ -40,9 +42,7 @@ final class ReadinessProbation {
         end = Instant.MAX;
     }
 
-    /**
- * Records an observation. The first one after an outage starts the probation period.
- */
+    /** Records an observation. The first one after an outage starts the probation period. */
     void recordObservation(Collection<Document> pods, Instant now) {
         if (lacksBaseline) {
             markStale(pods);
@@ -63,8 +63,9 @@ final class ReadinessProbation {
     }
 
     /**
- * Returns the maximum number of a workload's pods that may count as ready; unlimited outside probation.
- */
+     * Returns the maximum number of a workload's pods that may count as ready; unlimited outside
+     * probation.
+     */
     int readyLimit(List<Document> pods) {
         if (!active) {
             return Integer.MAX_VALUE;

@@ -38,7 +38,8 @@ final class ResourceWatch {
             Map<String, String> labels,
             Map<String, String> fields,
             Function<Document, Optional<Document>> reducer) {
-        static final Scope NAMES_ONLY = labelled(Map.of()).withReducer(_ -> Optional.of(Document.empty()));
+        static final Scope NAMES_ONLY =
+                labelled(Map.of()).withReducer(_ -> Optional.of(Document.empty()));
 
         static Scope labelled(Map<String, String> labels) {
             return new Scope(Namespace.NONE, labels, Map.of(), Optional::of);
@@ -131,9 +132,7 @@ final class ResourceWatch {
         return store.hasOverflowed();
     }
 
-    /**
- * Returns a live view of the cache.
- */
+    /** Returns a live view of the cache. */
     Map<ResourceKey, Document> objects() {
         return store.objects();
     }
@@ -144,8 +143,9 @@ final class ResourceWatch {
     }
 
     /**
- * Returns the API error of the initial list until a retry succeeds, or the failure for an exceeded budget.
- */
+     * Returns the API error of the initial list until a retry succeeds, or the failure for an
+     * exceeded budget.
+     */
     Optional<ProbeFailure> listFailure() {
         if (hasOverflowed()) {
             return Optional.of(
@@ -163,9 +163,7 @@ final class ResourceWatch {
         return failedOnce || hasOverflowed();
     }
 
-    /**
- * Returns true if the last API error was HTTP 403 or 404.
- */
+    /** Returns true if the last API error was HTTP 403 or 404. */
     boolean isDenied() {
         return denied;
     }
@@ -178,11 +176,14 @@ final class ResourceWatch {
                 type,
                 failure.getMessage());
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof KubernetesClientException apiError && apiError.getStatus() != null) {
+            if (cause instanceof KubernetesClientException apiError
+                    && apiError.getStatus() != null) {
                 String detail =
                         "list %s: %s (HTTP %d)"
                                 .formatted(
-                                        type, apiError.getStatus().getMessage(), apiError.getCode());
+                                        type,
+                                        apiError.getStatus().getMessage(),
+                                        apiError.getCode());
                 denied = apiError.getCode() == 403 || apiError.getCode() == 404;
                 listFailure = Optional.of(ProbeFailure.of(apiError.getCode(), true, detail));
             }

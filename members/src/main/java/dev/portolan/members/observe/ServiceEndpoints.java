@@ -58,10 +58,13 @@ record ServiceEndpoints(List<ServiceEndpoint> endpoints, List<ServicePort> ports
                 continue; // These pods have none of the named target ports.
             }
             for (JsonNode entry : slice.items("endpoints")) {
-                ServiceEndpoint endpoint = endpoint(entry, ports.equals(commonPorts) ? List.of() : ports);
+                ServiceEndpoint endpoint =
+                        endpoint(entry, ports.equals(commonPorts) ? List.of() : ports);
                 // An address occurs twice while it moves between slices or pods.
                 byAddress.merge(
-                        endpoint.address(), endpoint, (first, second) -> first.ready() ? first : second);
+                        endpoint.address(),
+                        endpoint,
+                        (first, second) -> first.ready() ? first : second);
             }
         }
         return new ServiceEndpoints(List.copyOf(byAddress.values()), commonPorts);

@@ -26,22 +26,24 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Builds a {@link MemberService} for each service that is exported from, propagated to or imported into a member cluster. Pure.
+ * Builds a {@link MemberService} for each service that is exported from, propagated to or imported
+ * into a member cluster. Pure.
  */
 final class ServiceReports {
     /** The default of {@code sessionAffinityConfig} in Kubernetes. */
     private static final int DEFAULT_AFFINITY_SECONDS = 10_800;
 
     /**
- * The maximum number of reported ports, because merging and matching them takes quadratic time. Kubernetes allows 20,000.
- */
+     * The maximum number of reported ports, because merging and matching them takes quadratic time.
+     * Kubernetes allows 20,000.
+     */
     static final int MAX_PORTS = 256;
 
     private ServiceReports() {}
 
     /**
- * @param exports the federation-wide exports
- */
+     * @param exports the federation-wide exports
+     */
     static Map<ServiceRef, MemberService> of(
             ClusterName member,
             MemberSnapshot snapshot,
@@ -61,7 +63,10 @@ final class ServiceReports {
                 Optional<Document> localExport = Optional.ofNullable(localExports.get(ref));
                 ExportSettings settings =
                         exports.getOrDefault(ref, ExportSettings.NONE)
-                                .merge(localExport.map(ExportSettings::of).orElse(ExportSettings.NONE))
+                                .merge(
+                                        localExport
+                                                .map(ExportSettings::of)
+                                                .orElse(ExportSettings.NONE))
                                 .merge(ExportSettings.of(service));
                 reports.put(
                         ref,
@@ -72,7 +77,8 @@ final class ServiceReports {
                                 imports.getOrDefault(ref, List.of()),
                                 gateway,
                                 settings,
-                                localExport.map(export -> export.createdAt().orElse(Instant.EPOCH))));
+                                localExport.map(
+                                        export -> export.createdAt().orElse(Instant.EPOCH))));
             }
         }
         imports.forEach(
@@ -170,8 +176,9 @@ final class ServiceReports {
     }
 
     /**
- * Returns the Service's load balancer IPs, or else the member's gateway. An ExternalName Service is only a DNS alias and has neither.
- */
+     * Returns the Service's load balancer IPs, or else the member's gateway. An ExternalName
+     * Service is only a DNS alias and has neither.
+     */
     private static List<String> gatewayAddresses(Document service, Optional<Gateway> gateway) {
         if (service.text("spec", "type").equals("ExternalName")) {
             return List.of();
@@ -182,7 +189,9 @@ final class ServiceReports {
                         .filter(ip -> !ip.isEmpty())
                         .sorted()
                         .toList();
-        return loadBalancerIps.isEmpty() ? gateway.map(Gateway::address).stream().toList() : loadBalancerIps;
+        return loadBalancerIps.isEmpty()
+                ? gateway.map(Gateway::address).stream().toList()
+                : loadBalancerIps;
     }
 
     private static Map<ServiceRef, List<String>> importIps(MemberSnapshot snapshot) {

@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The observed state of a propagated object in one member cluster. Pod counts come from the kind's own fields, and are 0 for kinds without pods.
+ * The observed state of a propagated object in one member cluster. Pod counts come from the kind's
+ * own fields, and are 0 for kinds without pods.
+ *
  * @param appliedRevision the template revision from which the object was rendered
  * @param contentDigest the digest of the applied manifest
  * @param generationObserved whether the member's controller has observed the latest generation
@@ -39,29 +41,31 @@ public record WorkloadReport(
         Optional<Refused> refused,
         int confirmedReady) {
     /**
- * A refusal to create pods, for example by a quota.
- * @param accepted the number of pods that exist
- * @param movable whether another member could run the missing pods
- * @param message the member's error message
- */
+     * A refusal to create pods, for example by a quota.
+     *
+     * @param accepted the number of pods that exist
+     * @param movable whether another member could run the missing pods
+     * @param message the member's error message
+     */
     public record Refused(int accepted, boolean movable, String message) {}
 
     /**
- * The pods of a workload that fit on no node.
- * @param since the time when the first of them became unschedulable
- * @param message the message of the member's scheduler for that pod
- */
+     * The pods of a workload that fit on no node.
+     *
+     * @param since the time when the first of them became unschedulable
+     * @param message the message of the member's scheduler for that pod
+     */
     public record UnschedulablePods(int pods, Instant since, String message) {
         UnschedulablePods merge(UnschedulablePods other) {
             boolean isEarlier = !other.since.isBefore(since);
             return new UnschedulablePods(
-                    pods + other.pods, isEarlier ? since : other.since, isEarlier ? message : other.message);
+                    pods + other.pods,
+                    isEarlier ? since : other.since,
+                    isEarlier ? message : other.message);
         }
     }
 
-    /**
- * Returns a report for pods whose workload is already deleted or not yet in the cache.
- */
+    /** Returns a report for pods whose workload is already deleted or not yet in the cache. */
     static WorkloadReport ofOrphanedPods(ResourceVector podRequests, int running) {
         return new WorkloadReport(
                 Optional.empty(),
@@ -106,9 +110,7 @@ public record WorkloadReport(
                 counts.ready());
     }
 
-    /**
- * Returns a copy with the refusal set and {@code confirmedReady} capped at the limit.
- */
+    /** Returns a copy with the refusal set and {@code confirmedReady} capped at the limit. */
     WorkloadReport withRefusalAndReadyLimit(Optional<Refused> refusal, int readyLimit) {
         return new WorkloadReport(
                 appliedRevision,
@@ -172,8 +174,9 @@ public record WorkloadReport(
     }
 
     /**
- * Returns the counts that pace a move. Ready pods above the desired number are about to terminate and do not count.
- */
+     * Returns the counts that pace a move. Ready pods above the desired number are about to
+     * terminate and do not count.
+     */
     MemberReplicaCounts replicaCounts() {
         return new MemberReplicaCounts(desired, Math.min(desired, confirmedReady));
     }

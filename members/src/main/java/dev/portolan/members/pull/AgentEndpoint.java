@@ -18,7 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The HTTP handler for {@link PullProtocol} on a control node. Any node registers agents; only the leader accepts tunnels. Unauthenticated clients can reach it, so requests are bounded in size, time and number.
+ * The HTTP handler for {@link PullProtocol} on a control node. Any node registers agents; only the
+ * leader accepts tunnels. Unauthenticated clients can reach it, so requests are bounded in size,
+ * time and number.
  */
 public final class AgentEndpoint {
     private static final Pattern PATH =
@@ -38,22 +40,24 @@ public final class AgentEndpoint {
     private final Semaphore anonymousPermits = new Semaphore(MAX_CONCURRENT_REGISTRATIONS);
 
     /**
- * A separate limit, so that unauthenticated clients cannot block the renewals of registered agents.
- */
+     * A separate limit, so that unauthenticated clients cannot block the renewals of registered
+     * agents.
+     */
     private final Semaphore agentPermits = new Semaphore(MAX_CONCURRENT_REGISTRATIONS);
 
     /**
- * @param tunnels supplies this node's tunnels; empty unless it is the leader
- */
+     * @param tunnels supplies this node's tunnels; empty unless it is the leader
+     */
     public AgentEndpoint(AgentRegistry registry, Supplier<Optional<AgentTunnels>> tunnels) {
         this.registry = registry;
         this.tunnels = tunnels;
     }
 
     /**
- * Handles a request on its event loop.
- * @param clientChain the client's verified certificate chain; empty if it presented none
- */
+     * Handles a request on its event loop.
+     *
+     * @param clientChain the client's verified certificate chain; empty if it presented none
+     */
     public void handle(HttpServerRequest request, List<X509Certificate> clientChain) {
         Matcher path = PATH.matcher(String.valueOf(request.path()));
         if (!path.matches()) {
@@ -85,14 +89,18 @@ public final class AgentEndpoint {
             reply(request, 400, "a tunnel request must be a WebSocket upgrade");
         } else {
             BooleanSupplier valid =
-                    () -> tunnels.get().isPresent() && registry.isRegisteredAgent(member, clientKey);
-            request.toWebSocket().onSuccess(socket -> leaderTunnels.get().addIdleTunnel(member, socket, valid));
+                    () ->
+                            tunnels.get().isPresent()
+                                    && registry.isRegisteredAgent(member, clientKey);
+            request.toWebSocket()
+                    .onSuccess(socket -> leaderTunnels.get().addIdleTunnel(member, socket, valid));
         }
     }
 
     private void register(
             HttpServerRequest request, ClusterName member, Optional<String> clientKey) {
-        Semaphore permits = registry.isRegisteredAgent(member, clientKey) ? agentPermits : anonymousPermits;
+        Semaphore permits =
+                registry.isRegisteredAgent(member, clientKey) ? agentPermits : anonymousPermits;
         String length = String.valueOf(request.getHeader("Content-Length"));
         if (!length.matches("\\d{1,9}")
                 || Integer.parseInt(length) > MAX_BODY_BYTES
@@ -125,8 +133,9 @@ public final class AgentEndpoint {
     }
 
     /**
- * Responds and closes the connection, so that a load balancer can pick another node for the next attempt.
- */
+     * Responds and closes the connection, so that a load balancer can pick another node for the
+     * next attempt.
+     */
     private static void reply(HttpServerRequest request, int status, String text) {
         request.response()
                 .setStatusCode(status)

@@ -24,7 +24,8 @@ import java.util.Optional;
  * @param certificate PEM; empty before the first registration
  * @param usedTokenDigest the digest of the last join token that the agent used
  */
-record AgentIdentity(String publicKey, String privateKey, String certificate, String usedTokenDigest) {
+record AgentIdentity(
+        String publicKey, String privateKey, String certificate, String usedTokenDigest) {
     static final ResourceKey SECRET =
             new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "portolan-agent");
 

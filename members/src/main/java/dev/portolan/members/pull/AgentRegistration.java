@@ -1,10 +1,10 @@
 package dev.portolan.members.pull;
 
-import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberToken;
 import dev.portolan.members.connect.SecretData;
+import dev.portolan.members.connect.VertxFutures;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -25,7 +25,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The agent's client for registering with the control cluster in pull mode. Each registration sends a new ServiceAccount token and receives a new client certificate, so repeating it renews both. Not thread-safe.
+ * The agent's client for registering with the control cluster in pull mode. Each registration sends
+ * a new ServiceAccount token and receives a new client certificate, so repeating it renews both.
+ * Not thread-safe.
  */
 final class AgentRegistration {
     private static final Duration TOKEN_LIFETIME = Duration.ofDays(1);
@@ -45,10 +47,11 @@ final class AgentRegistration {
     }
 
     /**
- * Registers with an unused join token if there is one, or else with the saved certificate.
- * @throws IOException if the request to the control node fails
- * @throws MemberException if a request to the member's API server fails
- */
+     * Registers with an unused join token if there is one, or else with the saved certificate.
+     *
+     * @throws IOException if the request to the control node fails
+     * @throws MemberException if a request to the member's API server fails
+     */
     Registered register(URI node, Instant now) throws IOException, InterruptedException {
         Optional<AgentIdentity> saved =
                 readSecret(AgentIdentity.SECRET).flatMap(AgentIdentity::read);
@@ -58,9 +61,12 @@ final class AgentRegistration {
                         .map(JoinToken::new)
                         .filter(token ->
                                 !token.digest()
-                                        .equals(saved.map(AgentIdentity::usedTokenDigest).orElse("")));
+                                        .equals(
+                                                saved.map(AgentIdentity::usedTokenDigest)
+                                                        .orElse("")));
         AgentIdentity identity =
-                unusedToken.map(this::identityFor)
+                unusedToken
+                        .map(this::identityFor)
                         .or(() -> saved)
                         .orElseThrow(() ->
                                 new IOException(
@@ -136,15 +142,18 @@ final class AgentRegistration {
         MemberApi.Response response = connection.api().get(path(key));
         return response.code() == 404
                 ? Optional.empty()
-                : Optional.of(new SecretData(connection.api().requireSuccess("read " + key, response)));
+                : Optional.of(
+                        new SecretData(connection.api().requireSuccess("read " + key, response)));
     }
 
     private AgentIdentity save(AgentIdentity identity) {
         Document secret = SecretData.create(AgentIdentity.SECRET, identity.secretValues());
-        connection.api()
+        connection
+                .api()
                 .requireSuccess(
                         "write " + AgentIdentity.SECRET,
-                        connection.api()
+                        connection
+                                .api()
                                 .send(
                                         "PATCH",
                                         path(AgentIdentity.SECRET),

@@ -25,7 +25,8 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The control cluster's registry of pull-mode agents. It stores each agent's public key in the member's credentials Secret, and authenticates later requests against that key. Thread-safe.
+ * The control cluster's registry of pull-mode agents. It stores each agent's public key in the
+ * member's credentials Secret, and authenticates later requests against that key. Thread-safe.
  */
 public final class AgentRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(AgentRegistry.class);
@@ -33,9 +34,7 @@ public final class AgentRegistry {
     /** The port to the control cluster's certificate authority. */
     @FunctionalInterface
     public interface Signer {
-        /**
- * Returns a PEM client certificate that is accepted only on the pull-mode paths.
- */
+        /** Returns a PEM client certificate that is accepted only on the pull-mode paths. */
         String sign(ClusterName member, PublicKey key);
     }
 
@@ -53,12 +52,14 @@ public final class AgentRegistry {
     }
 
     /**
- * Returns true if the key is that of the member's registered agent. Reads only the local store, so it does not block.
- */
+     * Returns true if the key is that of the member's registered agent. Reads only the local store,
+     * so it does not block.
+     */
     boolean isRegisteredAgent(ClusterName member, Optional<String> clientKey) {
         return credentialsSecret(member)
                 .filter(secret ->
-                        RegistrationRule.isRegisteredAgent(new SecretData(secret.content()), clientKey))
+                        RegistrationRule.isRegisteredAgent(
+                                new SecretData(secret.content()), clientKey))
                 .isPresent();
     }
 

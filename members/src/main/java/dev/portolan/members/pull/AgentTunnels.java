@@ -34,8 +34,9 @@ public final class AgentTunnels {
     private static final Logger LOG = LoggerFactory.getLogger(AgentTunnels.class);
 
     /**
- * An agent keeps one idle tunnel; the rest allows for a rolling update and for dead connections.
- */
+     * An agent keeps one idle tunnel; the rest allows for a rolling update and for dead
+     * connections.
+     */
     private static final int MAX_IDLE_PER_MEMBER = 4;
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
@@ -79,7 +80,8 @@ public final class AgentTunnels {
     /**
      * @param valid becomes false when the agent is revoked or this node stops leading
      */
-    synchronized void addIdleTunnel(ClusterName member, ServerWebSocket socket, BooleanSupplier valid) {
+    synchronized void addIdleTunnel(
+            ClusterName member, ServerWebSocket socket, BooleanSupplier valid) {
         socket.exceptionHandler(failure ->
                 LOG.debug(
                         "event=tunnel-broken member={} reason=\"{}\"",
@@ -139,7 +141,8 @@ public final class AgentTunnels {
         if (tunnel.isPresent()) {
             request.toNetSocket()
                     .onComplete(
-                            client -> TunnelSplicer.splice(tunnel.get(), client), _ -> tunnel.get().close());
+                            client -> TunnelSplicer.splice(tunnel.get(), client),
+                            _ -> tunnel.get().close());
         } else if (attemptsLeft > 0) {
             vertx.setTimer(
                     DIAL_RETRY_DELAY.toMillis(), _ -> dial(request, member, attemptsLeft - 1));

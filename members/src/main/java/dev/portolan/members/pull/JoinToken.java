@@ -37,15 +37,14 @@ public record JoinToken(String value) {
     }
 
     /**
- * Returns the data for the member's credentials Secret in the control cluster. It replaces any earlier join token.
- */
+     * Returns the data for the member's credentials Secret in the control cluster. It replaces any
+     * earlier join token.
+     */
     public Map<String, String> controlSecretValues(Instant expiry) {
         return Map.of(DIGEST_KEY, digest(), EXPIRY_KEY, expiry.toString(), USED_BY_KEY, "");
     }
 
-    /**
- * Returns the Secret to apply in the member.
- */
+    /** Returns the Secret to apply in the member. */
     public Document memberSecret() {
         return SecretData.create(SECRET, Map.of(VALUE_KEY, value));
     }

@@ -11,12 +11,16 @@ import java.util.List;
  * The two sides that an agent in pull mode connects.
  *
  * @param controlNodes the API URLs of the control nodes, or of a TCP load balancer before them
- * @param controlCaCertificate the control cluster's certificate authority, PEM; empty for the system's
+ * @param controlCaCertificate the control cluster's certificate authority, PEM; empty for the
+ *     system's
  * @param apiServer the member's API server, the only destination of a tunnel
  * @param memberCaCertificate the certificate authority of that server, PEM
  */
 public record PullOptions(
-        List<URI> controlNodes, String controlCaCertificate, URI apiServer, String memberCaCertificate) {
+        List<URI> controlNodes,
+        String controlCaCertificate,
+        URI apiServer,
+        String memberCaCertificate) {
     public PullOptions {
         controlNodes = List.copyOf(controlNodes);
     }

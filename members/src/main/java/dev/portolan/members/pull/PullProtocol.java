@@ -2,9 +2,7 @@ package dev.portolan.members.pull;
 
 import dev.portolan.model.cluster.ClusterName;
 
-/**
- * The HTTP requests that a pull-mode agent sends to the control cluster's API port.
- */
+/** The HTTP requests that a pull-mode agent sends to the control cluster's API port. */
 public final class PullProtocol {
     /** The paths are {@code PREFIX MEMBER/registration} and {@code PREFIX MEMBER/tunnel}. */
     public static final String PREFIX = "/portolan/v1/agents/";

@@ -15,9 +15,10 @@ import java.util.TreeMap;
  */
 final class RegistrationRule {
     /**
- * The message for every unauthenticated client. It does not reveal whether the member exists.
- */
-    static final String INVALID_CREDENTIALS = "the join token or certificate is not valid for this member";
+     * The message for every unauthenticated client. It does not reveal whether the member exists.
+     */
+    static final String INVALID_CREDENTIALS =
+            "the join token or certificate is not valid for this member";
 
     private static final String AGENT_KEY = "agent.pub";
 

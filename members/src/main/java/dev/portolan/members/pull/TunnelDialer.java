@@ -24,9 +24,7 @@ final class TunnelDialer {
     private static final Logger LOG = LoggerFactory.getLogger(TunnelDialer.class);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    /**
- * Pings keep NAT mappings alive, and missing pongs reveal a dead control node.
- */
+    /** Pings keep NAT mappings alive, and missing pongs reveal a dead control node. */
     private static final Duration PING_INTERVAL = Duration.ofSeconds(3);
 
     private static final int READ_IDLE_TIMEOUT_SECONDS = 10;
@@ -42,7 +40,8 @@ final class TunnelDialer {
         this.member = member;
         this.options = options;
         var clientOptions = new WebSocketClientOptions();
-        clientOptions.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis())
+        clientOptions
+                .setConnectTimeout((int) CONNECT_TIMEOUT.toMillis())
                 .setReadIdleTimeout(READ_IDLE_TIMEOUT_SECONDS);
         webSockets = vertx.createWebSocketClient(clientOptions);
         tcp = vertx.createNetClient();

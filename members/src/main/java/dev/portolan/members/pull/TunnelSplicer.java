@@ -6,8 +6,9 @@ import io.vertx.core.net.NetSocket;
 /** Copies bytes both ways between a tunnel and a TCP connection, with backpressure. */
 final class TunnelSplicer {
     /**
- * Pipes each side to the other until one closes. Vert.x reads at most 64 KiB at a time, so each read fits the default WebSocket frame limit.
- */
+     * Pipes each side to the other until one closes. Vert.x reads at most 64 KiB at a time, so each
+     * read fits the default WebSocket frame limit.
+     */
     static void splice(WebSocketBase tunnel, NetSocket socket) {
         if (tunnel.isClosed()) {
             socket.close();

@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Aggregates the status of a Job or CronJob from its copies in member clusters. A Job's result is final, even if its copies, members or policy are removed. Pure.
+ * Aggregates the status of a Job or CronJob from its copies in member clusters. A Job's result is
+ * final, even if its copies, members or policy are removed. Pure.
  */
 final class BatchStatusAggregator {
     private BatchStatusAggregator() {}
@@ -50,8 +51,8 @@ final class BatchStatusAggregator {
         if (isFinished(input, copies.keySet(), results.keySet())) {
             putResult(status, results, input.now());
         }
-        results.forEach(
-                (member, result) -> putCondition(status, result.toMemberCondition(member, input.now())));
+        results.forEach((member, result) ->
+                putCondition(status, result.toMemberCondition(member, input.now())));
     }
 
     static void aggregateCronJob(StatusAggregationInput input, ObjectNode status) {
@@ -109,8 +110,9 @@ final class BatchStatusAggregator {
     }
 
     /**
- * Returns true if there is one result per assigned member. A result from a former member counts if its replacement has not started.
- */
+     * Returns true if there is one result per assigned member. A result from a former member counts
+     * if its replacement has not started.
+     */
     private static boolean isFinished(
             StatusAggregationInput input, Set<ClusterName> started, Set<String> finished) {
         Set<ClusterName> members = input.desired().shares().keySet();

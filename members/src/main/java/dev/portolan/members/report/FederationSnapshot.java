@@ -34,7 +34,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The parsed control cluster objects that the member loops work from. They are read from the local store, not atomically across types. Immutable.
+ * The parsed control cluster objects that the member loops work from. They are read from the local
+ * store, not atomically across types. Immutable.
+ *
  * @param statusTemplates all objects of the types whose status is aggregated, placed or not
  * @param exports the settings of each federation-wide ServiceExport
  * @param serviceObjects the stored MemberServices
@@ -55,19 +57,19 @@ public record FederationSnapshot(
     private static final Logger LOG = LoggerFactory.getLogger(FederationSnapshot.class);
 
     /**
- * The memory budget for the propagated copies of one namespace. Its imports have a separate budget of the same size.
- */
+     * The memory budget for the propagated copies of one namespace. Its imports have a separate
+     * budget of the same size.
+     */
     public static final long MEMORY_PER_NAMESPACE_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-    /**
- * A MemberCluster in stored and parsed form.
- */
+    /** A MemberCluster in stored and parsed form. */
     public record Member(StoredObject object, MemberCluster cluster) {}
 
     /**
- * A Placement in stored and parsed form.
- * @param workload the key of the placed object
- */
+     * A Placement in stored and parsed form.
+     *
+     * @param workload the key of the placed object
+     */
     public record StoredPlacement(StoredObject object, Placement placement, ResourceKey workload) {}
 
     public static FederationSnapshot read(ResourceStore store) {
@@ -77,7 +79,9 @@ public record FederationSnapshot(
                     .forEach(cluster -> members.put(cluster.name(), new Member(object, cluster)));
         }
         List<Document> definitions =
-                listAll(store, ResourceTypeResolver.CRDS).stream().map(StoredObject::content).toList();
+                listAll(store, ResourceTypeResolver.CRDS).stream()
+                        .map(StoredObject::content)
+                        .toList();
         Map<ResourceKey, StoredPlacement> placements = new LinkedHashMap<>();
         Set<Namespace> unreadable = new HashSet<>();
         for (StoredObject object : listAll(store, ResourceType.PLACEMENTS)) {
@@ -100,7 +104,9 @@ public record FederationSnapshot(
             ServiceRef ref = new ServiceRef(export.key().namespace(), export.key().name());
             exports.put(
                     ref,
-                    tryParse(export, ExportSettings::of).stream().findAny().orElse(ExportSettings.NONE));
+                    tryParse(export, ExportSettings::of).stream()
+                            .findAny()
+                            .orElse(ExportSettings.NONE));
             exportedSince.put(
                     ref,
                     tryParse(export, Document::createdAt).stream()
@@ -130,8 +136,12 @@ public record FederationSnapshot(
                 placements,
                 desiredState.withHolds(
                         NamespaceHolds.of(
-                                unreadable, desiredState.byKey().values(), MEMORY_PER_NAMESPACE_BYTES)),
-                TemplateStatusAggregator.TYPES.stream().flatMap(type -> listAll(store, type).stream()).toList(),
+                                unreadable,
+                                desiredState.byKey().values(),
+                                MEMORY_PER_NAMESPACE_BYTES)),
+                TemplateStatusAggregator.TYPES.stream()
+                        .flatMap(type -> listAll(store, type).stream())
+                        .toList(),
                 exports,
                 exportObjects,
                 listAll(store, ResourceType.SERVICE_IMPORTS),
@@ -145,8 +155,9 @@ public record FederationSnapshot(
     }
 
     /**
- * Returns the parsed object as a singleton list. An object that passed admission but cannot be parsed is logged, and the list is empty.
- */
+     * Returns the parsed object as a singleton list. An object that passed admission but cannot be
+     * parsed is logged, and the list is empty.
+     */
     private static <T> List<T> tryParse(StoredObject object, Function<Document, T> reader) {
         try {
             return List.of(reader.apply(object.content()));

@@ -5,7 +5,8 @@ import dev.portolan.model.resource.ResourceStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lazily loaded {@link FederationSnapshot} that all member loops share until the store changes. Thread-safe.
+ * A lazily loaded {@link FederationSnapshot} that all member loops share until the store changes.
+ * Thread-safe.
  */
 public final class FederationSnapshotCache {
     private final ResourceStore store;
@@ -15,9 +16,7 @@ public final class FederationSnapshotCache {
         this.store = store;
     }
 
-    /**
- * Discards the snapshot, so that the next {@link #get} reads the store again.
- */
+    /** Discards the snapshot, so that the next {@link #get} reads the store again. */
     public synchronized void invalidate() {
         current = null;
     }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * Filters measured round trips before they are stored. Jitter is dropped. An increase is stored at
- * once, but counts for placement only after {@link #HOLD_TIME}. A decrease counts at once, because load
- * and queueing only ever add delay. Pure: the state is in the samples, and survives a leader
+ * once, but counts for placement only after {@link #HOLD_TIME}. A decrease counts at once, because
+ * load and queueing only ever add delay. Pure: the state is in the samples, and survives a leader
  * change.
  */
 final class LatencyDamping {

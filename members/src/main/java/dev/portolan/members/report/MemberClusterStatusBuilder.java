@@ -4,9 +4,9 @@ import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.observe.AgentHealth;
 import dev.portolan.members.observe.MemberInventory;
 import dev.portolan.members.observe.MemberView;
-import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -48,7 +48,9 @@ final class MemberClusterStatusBuilder {
                         health.message(),
                         now));
         setCondition(conditions, health.agent().condition(now));
-        servingRule.condition(member, health).ifPresent(condition -> setCondition(conditions, condition));
+        servingRule
+                .condition(member, health)
+                .ifPresent(condition -> setCondition(conditions, condition));
         MemberCluster.Status after = buildStatus(stored, conditions, view, placedTypes, now);
         return after.equals(member.status())
                 ? Optional.empty()
@@ -74,7 +76,9 @@ final class MemberClusterStatusBuilder {
         Optional<MemberInventory> inventory = view.inventory();
         return new MemberCluster.Status(
                 conditions,
-                inventory.map(MemberInventory::kubernetesVersion).orElse(before.kubernetesVersion()),
+                inventory
+                        .map(MemberInventory::kubernetesVersion)
+                        .orElse(before.kubernetesVersion()),
                 inventory.map(MemberInventory::apis).orElse(before.apis()),
                 inventory.map(MemberInventory::nodeShapes).orElse(before.nodeShapes()),
                 inventory.map(MemberInventory::allocatable).orElse(before.allocatable()),
@@ -93,7 +97,9 @@ final class MemberClusterStatusBuilder {
                 inventory.map(MemberInventory::nodePools).orElse(before.nodePools()),
                 view.observed()
                         ? Optional.of(view.facts().adoptable())
-                                .filter(adoptable -> WorkloadAdoption.isAllowedBy(stored) || !adoptable.isEmpty())
+                                .filter(adoptable ->
+                                        WorkloadAdoption.isAllowedBy(stored)
+                                                || !adoptable.isEmpty())
                         : before.adoptable(),
                 AppliedTypes.next(before, view, placedTypes),
                 volumeClaims(before, view));
@@ -108,8 +114,9 @@ final class MemberClusterStatusBuilder {
     }
 
     /**
- * Returns the peers that the member cannot reach. The list is cleared when the agent stops, so that its last report does not divert traffic forever.
- */
+     * Returns the peers that the member cannot reach. The list is cleared when the agent stops, so
+     * that its last report does not divert traffic forever.
+     */
     private static List<ClusterName> unreachable(MemberCluster.Status before, MemberView view) {
         if (view.isReady() && !view.health().agent().isReady()) {
             return List.of();

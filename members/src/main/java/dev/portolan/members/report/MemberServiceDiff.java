@@ -24,8 +24,9 @@ import java.util.UUID;
 
 /**
  * Computes the writes that update the stored MemberServices from the members' views. Pure.
- * 
- * <p>An unreachable member keeps its MemberServices. Its conditions show the outage, and a reporting failure must never leave a DNS name without addresses.
+ *
+ * <p>An unreachable member keeps its MemberServices. Its conditions show the outage, and a
+ * reporting failure must never leave a DNS name without addresses.
  */
 final class MemberServiceDiff {
     static final String API_VERSION = "portolan.dev/v1alpha1";
@@ -33,8 +34,8 @@ final class MemberServiceDiff {
     private MemberServiceDiff() {}
 
     /**
- * @param members all current members; the MemberServices of other clusters are deleted
- */
+     * @param members all current members; the MemberServices of other clusters are deleted
+     */
     static List<Write> writes(
             List<StoredObject> stored,
             Map<ClusterName, MemberView> views,
@@ -80,13 +81,15 @@ final class MemberServiceDiff {
             budget.addStored(service);
             ClusterName cluster = service.spec().cluster();
             boolean observed = views.containsKey(cluster) && views.get(cluster).observed();
-            if (!members.contains(cluster) || (observed && !reportedByKey.containsKey(object.key()))) {
+            if (!members.contains(cluster)
+                    || (observed && !reportedByKey.containsKey(object.key()))) {
                 writes.add(Write.delete(object.key(), object.revision()));
             }
         }
         reportedByKey.forEach((key, reported) -> {
             Optional<StoredService> before = Optional.ofNullable(storedByKey.get(key));
-            MemberService service = withServingSince(before.map(StoredService::service), reported, now);
+            MemberService service =
+                    withServingSince(before.map(StoredService::service), reported, now);
             Optional<MemberService> old = before.map(StoredService::service);
             if (old.equals(Optional.of(service)) || !budget.tryReplace(old, service)) {
                 return;
@@ -109,11 +112,13 @@ final class MemberServiceDiff {
     private record StoredService(StoredObject object, MemberService service) {}
 
     /**
- * Sets {@code servingSince} to the time when the service began to have ready endpoints, or clears it if there are none.
- */
+     * Sets {@code servingSince} to the time when the service began to have ready endpoints, or
+     * clears it if there are none.
+     */
     private static MemberService withServingSince(
             Optional<MemberService> before, MemberService reported, Instant now) {
-        boolean wasServing = before.filter(previous -> previous.spec().readyEndpoints() > 0).isPresent();
+        boolean wasServing =
+                before.filter(previous -> previous.spec().readyEndpoints() > 0).isPresent();
         Optional<Instant> since =
                 reported.spec().readyEndpoints() == 0
                         ? Optional.empty()
@@ -127,8 +132,9 @@ final class MemberServiceDiff {
     }
 
     /**
- * Returns a new system-generated object, with the metadata that the API server would have assigned.
- */
+     * Returns a new system-generated object, with the metadata that the API server would have
+     * assigned.
+     */
     static Document newSystemObject(String apiVersion, String kind, ResourceKey key, Instant now) {
         var root = Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
         var metadata = root.withObject("/metadata").put("name", key.name());

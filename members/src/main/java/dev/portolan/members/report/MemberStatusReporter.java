@@ -28,14 +28,14 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 
 /**
- * The leader's loop that writes the observed state of member clusters to the store, and the only writer of that state. It runs whenever the {@link MemberStatusCache} or the store changes. Every write has a revision precondition; after a conflict, the loop plans again.
+ * The leader's loop that writes the observed state of member clusters to the store, and the only
+ * writer of that state. It runs whenever the {@link MemberStatusCache} or the store changes. Every
+ * write has a revision precondition; after a conflict, the loop plans again.
  */
 public final class MemberStatusReporter {
     private static final Logger LOG = LoggerFactory.getLogger(MemberStatusReporter.class);
 
-    /**
- * The minimum delay before a pass, so that one pass handles a burst of changes.
- */
+    /** The minimum delay before a pass, so that one pass handles a burst of changes. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
     /** Transactions that share one log entry, and so one fsync and one round of replication. */
@@ -82,9 +82,7 @@ public final class MemberStatusReporter {
         statusCache.addListener((_, _) -> wakeSignal.raise());
     }
 
-    /**
- * Requests a pass after a change in the store.
- */
+    /** Requests a pass after a change in the store. */
     public void wake() {
         wakeSignal.raise();
     }
@@ -107,8 +105,9 @@ public final class MemberStatusReporter {
     }
 
     /**
- * Runs one pass. Returns false after an error; a conflict is not an error and only requests another pass.
- */
+     * Runs one pass. Returns false after an error; a conflict is not an error and only requests
+     * another pass.
+     */
     private boolean reconcile() {
         try {
             FederationSnapshot snapshot = snapshots.get();
@@ -148,9 +147,11 @@ public final class MemberStatusReporter {
     }
 
     /**
- * Writes in order and in batches. A conflict on a MemberCluster ends the pass: if Placements were written after it, the capacity that their pods use would still look free.
- * @return true if no transaction had a conflict
- */
+     * Writes in order and in batches. A conflict on a MemberCluster ends the pass: if Placements
+     * were written after it, the capacity that their pods use would still look free.
+     *
+     * @return true if no transaction had a conflict
+     */
     static boolean writeAll(
             List<List<Write>> transactions,
             Function<List<Write>, WriteOutcome> store,
@@ -184,8 +185,9 @@ public final class MemberStatusReporter {
     }
 
     /**
- * Writes a batch as one transaction. Returns false if nothing was written; the caller then writes each transaction separately.
- */
+     * Writes a batch as one transaction. Returns false if nothing was written; the caller then
+     * writes each transaction separately.
+     */
     private static boolean tryWriteBatch(
             List<List<Write>> batch, Function<List<Write>, WriteOutcome> store) {
         List<Write> writes = batch.stream().flatMap(List::stream).toList();

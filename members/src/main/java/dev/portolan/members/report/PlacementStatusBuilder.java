@@ -28,16 +28,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Builds the part of {@code Placement.status} that comes from member clusters: {@code clusters} and the conditions {@code Applied} and {@code Healthy}. Pure.
+ * Builds the part of {@code Placement.status} that comes from member clusters: {@code clusters} and
+ * the conditions {@code Applied} and {@code Healthy}. Pure.
  */
 final class PlacementStatusBuilder {
     private PlacementStatusBuilder() {}
 
     /**
- * Returns the Placement with its new status, or empty if the status is unchanged.
- * @param workload the key of the placed object
- * @param upToDate for each member, whether it has the current manifest of the placed object
- */
+     * Returns the Placement with its new status, or empty if the status is unchanged.
+     *
+     * @param workload the key of the placed object
+     * @param upToDate for each member, whether it has the current manifest of the placed object
+     */
     static Optional<Document> next(
             Document stored,
             Placement placement,
@@ -49,7 +51,11 @@ final class PlacementStatusBuilder {
         List<Condition> conditions = placement.status().conditions();
         conditions = appliedCondition(placement, clusters, upToDate, now).mergeInto(conditions);
         conditions =
-                healthyCondition(desiredReplicas(placement, workload, views, upToDate), workload, clusters, now)
+                healthyCondition(
+                                desiredReplicas(placement, workload, views, upToDate),
+                                workload,
+                                clusters,
+                                now)
                         .mergeInto(conditions);
         boolean unchanged =
                 clusters.equals(placement.status().clusters())
@@ -110,8 +116,8 @@ final class PlacementStatusBuilder {
     }
 
     /**
- * Keeps the status that the previous leader wrote, until this leader has observed the member.
- */
+     * Keeps the status that the previous leader wrote, until this leader has observed the member.
+     */
     private static Placement.ClusterStatus unobservedStatus(
             ClusterName name, Placement.@Nullable ClusterStatus before) {
         return before != null
@@ -184,7 +190,11 @@ final class PlacementStatusBuilder {
             Instant now) {
         if (placement.spec().clusters().isEmpty()) {
             return Condition.of(
-                    Placement.APPLIED, false, "Unplaced", "the object is not placed on any cluster", now);
+                    Placement.APPLIED,
+                    false,
+                    "Unplaced",
+                    "the object is not placed on any cluster",
+                    now);
         }
         List<String> missing = new ArrayList<>();
         for (ClusterReplicas share : placement.spec().clusters()) {
@@ -217,8 +227,9 @@ final class PlacementStatusBuilder {
     }
 
     /**
- * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced replicas.
- */
+     * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced
+     * replicas.
+     */
     private static int desiredReplicas(
             Placement placement,
             ResourceKey workload,
@@ -238,10 +249,12 @@ final class PlacementStatusBuilder {
     }
 
     private static Condition healthyCondition(
-            int desired, ResourceKey workload, List<Placement.ClusterStatus> clusters, Instant now) {
+            int desired,
+            ResourceKey workload,
+            List<Placement.ClusterStatus> clusters,
+            Instant now) {
         if (!DesiredObject.isWorkload(workload.type())) {
-            return Condition.of(
-                    Placement.HEALTHY, true, "NoPods", "the object runs no pods", now);
+            return Condition.of(Placement.HEALTHY, true, "NoPods", "the object runs no pods", now);
         }
         int ready = clusters.stream().mapToInt(Placement.ClusterStatus::ready).sum();
         String message = ready + " of " + desired + " replicas are ready";

@@ -7,7 +7,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Computes {@code Placement.status.clusters[].refusal}, which tells the scheduler that a member cluster refuses to create a workload's pods. Pure.
+ * Computes {@code Placement.status.clusters[].refusal}, which tells the scheduler that a member
+ * cluster refuses to create a workload's pods. Pure.
  */
 final class PodRefusalStatus {
     private PodRefusalStatus() {}
@@ -40,7 +41,8 @@ final class PodRefusalStatus {
                                 previous.message(),
                                 previous.since(),
                                 Optional.of(
-                                        previous.retryAt().orElse(now.plus(PodRefusal.RETRY_DELAY)))));
+                                        previous.retryAt()
+                                                .orElse(now.plus(PodRefusal.RETRY_DELAY)))));
     }
 
     /** Returns true if there is a refusal whose retry time has not come. */

@@ -16,9 +16,12 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
- * Aggregates the status of Deployments, StatefulSets, ReplicaSets and DaemonSets across member clusters. Pure.
- * 
- * <p>{@code kubectl rollout status} compares the counts with {@code spec.replicas}, which one member alone can satisfy if replicas are duplicated. If the counts could mislead it, {@code observedGeneration} is held back until the rollout is complete.
+ * Aggregates the status of Deployments, StatefulSets, ReplicaSets and DaemonSets across member
+ * clusters. Pure.
+ *
+ * <p>{@code kubectl rollout status} compares the counts with {@code spec.replicas}, which one
+ * member alone can satisfy if replicas are duplicated. If the counts could mislead it, {@code
+ * observedGeneration} is held back until the rollout is complete.
  */
 final class RolloutStatusAggregator {
     private static final String DEADLINE_EXCEEDED = "ProgressDeadlineExceeded";
@@ -42,7 +45,8 @@ final class RolloutStatusAggregator {
         boolean replaced = rollout.sum(WorkloadReport::replicas) <= updated && available >= updated;
         boolean complete = rollout.isObservedByAllMembers() && replaced && updated >= expected;
         boolean countsShowProgress = input.template().at("spec", "replicas").asInt() >= expected;
-        Optional<Condition> stalled = rollout.isObservedByAllMembers() ? rollout.stalledCondition() : Optional.empty();
+        Optional<Condition> stalled =
+                rollout.isObservedByAllMembers() ? rollout.stalledCondition() : Optional.empty();
         if (complete || countsShowProgress || stalled.isPresent()) {
             rollout.advanceObservedGeneration(status);
         }
@@ -54,7 +58,10 @@ final class RolloutStatusAggregator {
                         available >= expected
                                 ? "MinimumReplicasAvailable"
                                 : "MinimumReplicasUnavailable",
-                        available + " of " + expected + " replicas are available across the federation",
+                        available
+                                + " of "
+                                + expected
+                                + " replicas are available across the federation",
                         input.now()));
         putCondition(
                 status,
@@ -137,8 +144,9 @@ final class RolloutStatusAggregator {
     }
 
     /**
- * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced replicas.
- */
+     * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced
+     * replicas.
+     */
     private int expectedReplicas() {
         ResourceKey key = input.desired().key();
         int unplaced = input.template().at("spec", "replicas").asInt(1);

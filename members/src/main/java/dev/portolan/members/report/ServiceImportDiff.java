@@ -1,8 +1,8 @@
 package dev.portolan.members.report;
 
 import dev.portolan.members.imports.ExportConditions;
-import dev.portolan.members.imports.MergedExport;
 import dev.portolan.members.imports.ImportSpec;
+import dev.portolan.members.imports.MergedExport;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Computes the writes that update the control cluster's ServiceImports and the conditions of its ServiceExports. Pure.
+ * Computes the writes that update the control cluster's ServiceImports and the conditions of its
+ * ServiceExports. Pure.
  */
 final class ServiceImportDiff {
     static final String API_VERSION = "multicluster.x-k8s.io/v1alpha1";
@@ -88,7 +89,8 @@ final class ServiceImportDiff {
         Document base =
                 before.map(StoredObject::content)
                         .orElseGet(() ->
-                                MemberServiceDiff.newSystemObject(API_VERSION, "ServiceImport", key, now));
+                                MemberServiceDiff.newSystemObject(
+                                        API_VERSION, "ServiceImport", key, now));
         Document after =
                 base.edit(root -> {
                     root.withObject("/metadata").remove(List.of("labels", "annotations"));

@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Limits the size of each namespace's stored MemberServices, which grows with Services times pods times members. Sizes are estimated without building the JSON, which alone could exhaust the heap. Used for one pass; not thread-safe.
+ * Limits the size of each namespace's stored MemberServices, which grows with Services times pods
+ * times members. Sizes are estimated without building the JSON, which alone could exhaust the heap.
+ * Used for one pass; not thread-safe.
  */
 final class ServiceReportBudget {
     private static final int BYTES_PER_REPORT = 512;
@@ -35,8 +37,10 @@ final class ServiceReportBudget {
      * written.
      */
     boolean tryReplace(Optional<MemberService> before, MemberService after) {
-        long growthBytes = estimateBytes(after) - before.map(ServiceReportBudget::estimateBytes).orElse(0L);
-        if (growthBytes > 0 && usedBytes.getOrDefault(after.namespace(), 0L) + growthBytes > maxBytes) {
+        long growthBytes =
+                estimateBytes(after) - before.map(ServiceReportBudget::estimateBytes).orElse(0L);
+        if (growthBytes > 0
+                && usedBytes.getOrDefault(after.namespace(), 0L) + growthBytes > maxBytes) {
             exceededNamespaces.add(after.namespace());
             return false;
         }

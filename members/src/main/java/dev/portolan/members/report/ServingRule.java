@@ -2,8 +2,8 @@ package dev.portolan.members.report;
 
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentReport;
-import dev.portolan.members.observe.ProbeLiveness;
 import dev.portolan.members.observe.MemberView;
+import dev.portolan.members.observe.ProbeLiveness;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
@@ -17,14 +17,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Computes each member's {@code Serving} condition, which distinguishes a dead member from one that only the control cluster cannot use. Pure; an instance describes all members at one moment.
- * 
- * <p>True keeps workloads and traffic on the member. Unknown keeps its workloads. False starts the failover, and lasts until the member is Ready again: its endpoints are stale, and a flapping member must not restart the toleration periods each time it responds.
+ * Computes each member's {@code Serving} condition, which distinguishes a dead member from one that
+ * only the control cluster cannot use. Pure; an instance describes all members at one moment.
+ *
+ * <p>True keeps workloads and traffic on the member. Unknown keeps its workloads. False starts the
+ * failover, and lasts until the member is Ready again: its endpoints are stale, and a flapping
+ * member must not restart the toleration periods each time it responds.
  */
 final class ServingRule {
-    /**
- * Members lost within this many heartbeat timeouts of each other count as one outage.
- */
+    /** Members lost within this many heartbeat timeouts of each other count as one outage. */
     private static final int MASS_OUTAGE_WINDOW_TIMEOUTS = 4;
 
     private final Collection<MemberCluster> members;
@@ -33,8 +34,9 @@ final class ServingRule {
     private final Instant now;
 
     /**
- * @param members the stored MemberClusters; their status is used until a new leader has its own views
- */
+     * @param members the stored MemberClusters; their status is used until a new leader has its own
+     *     views
+     */
     ServingRule(
             Collection<MemberCluster> members,
             Map<ClusterName, MemberView> views,
@@ -42,7 +44,8 @@ final class ServingRule {
             Instant now) {
         this.members = members;
         this.views = views;
-        this.massOutageWindow = options.heartbeatTimeout().multipliedBy(MASS_OUTAGE_WINDOW_TIMEOUTS);
+        this.massOutageWindow =
+                options.heartbeatTimeout().multipliedBy(MASS_OUTAGE_WINDOW_TIMEOUTS);
         this.now = now;
     }
 
@@ -104,8 +107,9 @@ final class ServingRule {
     }
 
     /**
- * Returns Unknown if a majority of the members, and at least two, appear lost together. Members lost much earlier do not count, or they would suspend failover forever.
- */
+     * Returns Unknown if a majority of the members, and at least two, appear lost together. Members
+     * lost much earlier do not count, or they would suspend failover forever.
+     */
     private Optional<Condition> massOutage(MemberCluster member) {
         Instant earliest = member.notReadySince().orElse(now).minus(massOutageWindow);
         List<MemberCluster> counted =

@@ -16,11 +16,15 @@ import java.util.stream.Stream;
 
 /**
  * The inputs for aggregating a template's status from its copies in member clusters.
+ *
  * @param desired the template and its assigned members; there are none if no policy selects it
  * @param allUpToDate whether every assigned member has the current manifest
  */
 record StatusAggregationInput(
-        DesiredObject desired, Map<ClusterName, MemberView> views, boolean allUpToDate, Instant now) {
+        DesiredObject desired,
+        Map<ClusterName, MemberView> views,
+        boolean allUpToDate,
+        Instant now) {
     StatusAggregationInput {
         now = now.truncatedTo(ChronoUnit.SECONDS);
     }
@@ -30,12 +34,14 @@ record StatusAggregationInput(
     }
 
     /**
- * Returns the member's view if the member is Ready and its informer cache for the template's type has synced.
- */
+     * Returns the member's view if the member is Ready and its informer cache for the template's
+     * type has synced.
+     */
     Optional<MemberView> syncedView(ClusterName member) {
         return Optional.ofNullable(views.get(member))
                 .filter(view ->
-                        view.isReady() && view.facts().syncedTypes().contains(desired.key().type()));
+                        view.isReady()
+                                && view.facts().syncedTypes().contains(desired.key().type()));
     }
 
     /** Returns the copies in Ready members, ordered by member name. */
@@ -50,9 +56,7 @@ record StatusAggregationInput(
         return copies;
     }
 
-    /**
- * Returns the copies in the Ready members to which the template is assigned.
- */
+    /** Returns the copies in the Ready members to which the template is assigned. */
     Map<ClusterName, Document> placedCopies() {
         Map<ClusterName, Document> copies = copies();
         copies.keySet().retainAll(desired.shares().keySet());

@@ -3,8 +3,8 @@ package dev.portolan.members.report;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
-import dev.portolan.members.apply.ManifestCache;
 import dev.portolan.members.apply.DesiredObject;
+import dev.portolan.members.apply.ManifestCache;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.WorkloadReport;
 import dev.portolan.model.cluster.ClusterName;
@@ -26,7 +26,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Plans the store writes that bring the control cluster's status objects in line with the observed state of the member clusters. No I/O; not thread-safe.
+ * Plans the store writes that bring the control cluster's status objects in line with the observed
+ * state of the member clusters. No I/O; not thread-safe.
  */
 final class StatusReportPlanner {
     private static final long SERVICE_BYTES_PER_NAMESPACE = Runtime.getRuntime().maxMemory() / 32;
@@ -35,15 +36,14 @@ final class StatusReportPlanner {
     private final MembersOptions options;
     private final SkippedObjectReporter setAside;
 
-    StatusReportPlanner(FederationUid federation, MembersOptions options, SkippedObjectReporter setAside) {
+    StatusReportPlanner(
+            FederationUid federation, MembersOptions options, SkippedObjectReporter setAside) {
         this.setAside = setAside;
         this.manifests = new ManifestCache(federation);
         this.options = options;
     }
 
-    /**
- * Returns atomic transactions in the order in which they must be written.
- */
+    /** Returns atomic transactions in the order in which they must be written. */
     List<List<Write>> plan(
             FederationSnapshot snapshot, Map<ClusterName, MemberView> views, Instant now) {
         manifests.startPass();
@@ -82,7 +82,9 @@ final class StatusReportPlanner {
                 .forEach(placed ->
                         setAside.runIsolated(
                                 placed.object(),
-                                () -> planPlacementStatus(snapshot, placed, views, now, transactions)));
+                                () ->
+                                        planPlacementStatus(
+                                                snapshot, placed, views, now, transactions)));
         snapshot.statusTemplates()
                 .forEach(template ->
                         setAside.runIsolated(
@@ -118,8 +120,9 @@ final class StatusReportPlanner {
     }
 
     /**
- * Plans ServiceImports from stored objects only, so that an unreachable or not yet observed member does not remove any.
- */
+     * Plans ServiceImports from stored objects only, so that an unreachable or not yet observed
+     * member does not remove any.
+     */
     private List<Write> importWrites(FederationSnapshot snapshot, Instant now) {
         return ServiceImportDiff.writes(
                 snapshot.exportObjects(),
@@ -163,12 +166,15 @@ final class StatusReportPlanner {
         DesiredObject desired = placed == null ? new DesiredObject(template, 0, Map.of()) : placed;
         Map<ClusterName, Boolean> upToDate = upToDate(snapshot, desired, views);
         boolean allUpToDate = !upToDate.isEmpty() && !upToDate.containsValue(false);
-        return TemplateStatusAggregator.next(new StatusAggregationInput(desired, views, allUpToDate, now))
+        return TemplateStatusAggregator.next(
+                        new StatusAggregationInput(desired, views, allUpToDate, now))
                 .map(changed -> update(desired.template(), changed));
     }
 
     private Map<ClusterName, Boolean> upToDate(
-            FederationSnapshot snapshot, DesiredObject desired, Map<ClusterName, MemberView> views) {
+            FederationSnapshot snapshot,
+            DesiredObject desired,
+            Map<ClusterName, MemberView> views) {
         Map<ClusterName, Boolean> upToDate = new HashMap<>();
         desired.shares()
                 .forEach((member, replicas) -> {
@@ -184,7 +190,8 @@ final class StatusReportPlanner {
                                             .holds()
                                             .oversized()
                                             .contains(desired.key().namespace())
-                                    && report.contentDigest().equals(digest(desired, storedMember, replicas)));
+                                    && report.contentDigest()
+                                            .equals(digest(desired, storedMember, replicas)));
                 });
         return upToDate;
     }

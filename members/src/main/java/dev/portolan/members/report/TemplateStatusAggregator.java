@@ -21,20 +21,25 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Aggregates the status of a template from its copies in member clusters, so that {@code kubectl get}, {@code wait} and {@code rollout status} describe the whole federation. Members that are not Ready are ignored. Pure.
+ * Aggregates the status of a template from its copies in member clusters, so that {@code kubectl
+ * get}, {@code wait} and {@code rollout status} describe the whole federation. Members that are not
+ * Ready are ignored. Pure.
  */
 final class TemplateStatusAggregator {
-    private static final Map<ResourceType, BiConsumer<StatusAggregationInput, ObjectNode>> AGGREGATORS =
-            Map.of(
-                    ResourceType.DEPLOYMENTS, RolloutStatusAggregator::aggregateDeployment,
-                    ResourceType.STATEFUL_SETS, RolloutStatusAggregator::aggregateStatefulSet,
-                    ResourceType.REPLICA_SETS, RolloutStatusAggregator::aggregateReplicaSet,
-                    ResourceType.DAEMON_SETS, RolloutStatusAggregator::aggregateDaemonSet,
-                    ResourceType.JOBS, BatchStatusAggregator::aggregateJob,
-                    ResourceType.CRON_JOBS, BatchStatusAggregator::aggregateCronJob,
-                    ResourceType.VOLUME_CLAIMS, TemplateStatusAggregator::aggregateClaim,
-                    ResourceType.SERVICES, TemplateStatusAggregator::aggregateLoadBalancer,
-                    ResourceType.INGRESSES, TemplateStatusAggregator::aggregateLoadBalancer);
+    private static final Map<ResourceType, BiConsumer<StatusAggregationInput, ObjectNode>>
+            AGGREGATORS =
+                    Map.of(
+                            ResourceType.DEPLOYMENTS, RolloutStatusAggregator::aggregateDeployment,
+                            ResourceType.STATEFUL_SETS,
+                                    RolloutStatusAggregator::aggregateStatefulSet,
+                            ResourceType.REPLICA_SETS, RolloutStatusAggregator::aggregateReplicaSet,
+                            ResourceType.DAEMON_SETS, RolloutStatusAggregator::aggregateDaemonSet,
+                            ResourceType.JOBS, BatchStatusAggregator::aggregateJob,
+                            ResourceType.CRON_JOBS, BatchStatusAggregator::aggregateCronJob,
+                            ResourceType.VOLUME_CLAIMS, TemplateStatusAggregator::aggregateClaim,
+                            ResourceType.SERVICES, TemplateStatusAggregator::aggregateLoadBalancer,
+                            ResourceType.INGRESSES,
+                                    TemplateStatusAggregator::aggregateLoadBalancer);
 
     /** The types whose status is aggregated. */
     static final List<ResourceType> TYPES = AGGREGATORS.keySet().stream().sorted().toList();
@@ -68,14 +73,17 @@ final class TemplateStatusAggregator {
     }
 
     /**
- * Returns true until this leader has listed the member's objects or found the member not Ready. The stored status is kept until then.
- */
+     * Returns true until this leader has listed the member's objects or found the member not Ready.
+     * The stored status is kept until then.
+     */
     private static boolean isAwaitingSync(StatusAggregationInput input, ClusterName member) {
         MemberView view = input.views().get(member);
         return view == null
                 || (view.health().ready().orElse(true)
                         && input.syncedView(member).isEmpty()
-                        && !view.facts().unwatchableTypes().containsKey(input.desired().key().type()));
+                        && !view.facts()
+                                .unwatchableTypes()
+                                .containsKey(input.desired().key().type()));
     }
 
     /**
@@ -97,7 +105,8 @@ final class TemplateStatusAggregator {
                     (ObjectNode)
                             Collections.min(
                                             copies,
-                                            Comparator.comparingLong(TemplateStatusAggregator::capacityBytes))
+                                            Comparator.comparingLong(
+                                                    TemplateStatusAggregator::capacityBytes))
                                     .at("status"));
         } else {
             status.put("phase", phases.contains("Lost") ? "Lost" : "Pending");

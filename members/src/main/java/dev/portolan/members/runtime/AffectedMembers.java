@@ -19,15 +19,18 @@ import java.util.Set;
 
 /**
  * Finds the member clusters that a change affects, so that only their sessions are woken. Pure.
- * 
- * <p>Every input that a {@link MemberSession} reads from the store must be compared here; otherwise a change takes effect only at the next resync.
+ *
+ * <p>Every input that a {@link MemberSession} reads from the store must be compared here; otherwise
+ * a change takes effect only at the next resync.
  */
 final class AffectedMembers {
     private AffectedMembers() {}
 
     /** Returns the members whose inputs differ between two states of the store. */
     static Set<ClusterName> between(
-            FederationSnapshot before, FederationSnapshot after, Map<ClusterName, MemberView> views) {
+            FederationSnapshot before,
+            FederationSnapshot after,
+            Map<ClusterName, MemberView> views) {
         if (affectsAllMembers(before, after)) {
             return after.members().keySet();
         }
@@ -41,7 +44,9 @@ final class AffectedMembers {
 
     /** Returns the members that have, or should have, one of the objects. */
     static Set<ClusterName> hostingAnyOf(
-            Set<ResourceKey> objects, DesiredState desiredState, Map<ClusterName, MemberView> views) {
+            Set<ResourceKey> objects,
+            DesiredState desiredState,
+            Map<ClusterName, MemberView> views) {
         Set<ClusterName> hosts = new HashSet<>();
         for (ResourceKey key : objects) {
             DesiredObject desired = desiredState.byKey().get(key);
@@ -78,7 +83,10 @@ final class AffectedMembers {
                 .map(FederationSnapshot.Member::cluster)
                 .map(member ->
                         new PeerState(
-                                member.name(), member.spec(), member.status().conditions(), LatencyPeer.of(member)))
+                                member.name(),
+                                member.spec(),
+                                member.status().conditions(),
+                                LatencyPeer.of(member)))
                 .toList();
     }
 }

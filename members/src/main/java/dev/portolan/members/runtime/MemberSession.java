@@ -3,29 +3,28 @@ package dev.portolan.members.runtime;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.members.MembersOptions;
-
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.LatencyPeer;
-import dev.portolan.members.apply.ManifestApplier;
 import dev.portolan.members.apply.ApplyContext;
+import dev.portolan.members.apply.ManifestApplier;
 import dev.portolan.members.connect.LoopDebouncer;
-import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.LoopSignal;
+import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.imports.ExportReporter;
 import dev.portolan.members.imports.ImportPlanner;
 import dev.portolan.members.observe.ClusterIdentities;
-import dev.portolan.members.observe.MemberStatusCache;
 import dev.portolan.members.observe.MemberInventory;
 import dev.portolan.members.observe.MemberObserver;
 import dev.portolan.members.observe.MemberProber;
+import dev.portolan.members.observe.MemberStatusCache;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.PodRefusalEvents;
 import dev.portolan.members.report.AppliedTypes;
 import dev.portolan.members.report.FederationSnapshot;
 import dev.portolan.members.report.FederationSnapshotCache;
-import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.SkippedObjectReporter;
@@ -46,14 +45,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The three loops that the leader runs for one member cluster: probing its health, observing its objects, and applying manifests to it. Each loop has a virtual thread and restarts after an unexpected exception.
+ * The three loops that the leader runs for one member cluster: probing its health, observing its
+ * objects, and applying manifests to it. Each loop has a virtual thread and restarts after an
+ * unexpected exception.
  */
 final class MemberSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberSession.class);
 
-    /**
- * The minimum delay before a pass, so that one pass handles a burst of changes.
- */
+    /** The minimum delay before a pass, so that one pass handles a burst of changes. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
     private static final Duration MAX_DEBOUNCE = Duration.ofMillis(750);
@@ -108,7 +107,8 @@ final class MemberSession implements AutoCloseable {
                                                 + " and are not updated; export less, or raise"
                                                 + " the Java heap size"));
         exportReporter = new ExportReporter(connection, clock);
-        observer = new MemberObserver(connection, statusCache, federation, options, clock, this::warn);
+        observer =
+                new MemberObserver(connection, statusCache, federation, options, clock, this::warn);
         refusalEvents = new PodRefusalEvents(events);
         prober =
                 new MemberProber(
@@ -122,7 +122,12 @@ final class MemberSession implements AutoCloseable {
                         this::recordMemberEvent);
         applier =
                 new ManifestApplier(
-                        connection, federation, options, leadership, clock, this::recordObjectEvent);
+                        connection,
+                        federation,
+                        options,
+                        leadership,
+                        clock,
+                        this::recordObjectEvent);
     }
 
     MemberConnection connection() {
@@ -136,17 +141,15 @@ final class MemberSession implements AutoCloseable {
         return this;
     }
 
-    /**
- * Wakes the observe and apply loops after a change in the store.
- */
+    /** Wakes the observe and apply loops after a change in the store. */
     void wake() {
         applySignal.raise();
         observer.changeSignal().raise();
     }
 
     /**
- * Wakes only the apply loop, after the observed state of this or another member has changed.
- */
+     * Wakes only the apply loop, after the observed state of this or another member has changed.
+     */
     void wakeApplier() {
         applySignal.raise();
     }
@@ -213,7 +216,8 @@ final class MemberSession implements AutoCloseable {
 
     private void runApplyLoop() throws InterruptedException {
         while (true) {
-            applySignal.await(applier.hasFailures() ? options.initialBackoff() : options.resyncInterval());
+            applySignal.await(
+                    applier.hasFailures() ? options.initialBackoff() : options.resyncInterval());
             Thread.sleep(BATCH_DELAY);
             MemberView view = statusCache.view(connection.member());
             FederationSnapshot snapshot = snapshots.get();
@@ -222,7 +226,8 @@ final class MemberSession implements AutoCloseable {
                     && view.health().acceptsWrites()
                     && view.observed()
                     && member != null) {
-                Map<ResourceKey, String> problems = applier.reconcile(applyContext(snapshot, member, view));
+                Map<ResourceKey, String> problems =
+                        applier.reconcile(applyContext(snapshot, member, view));
                 statusCache.setProblems(connection.member(), problems);
                 if (applier.hasBacklog()) {
                     applySignal.raise();
@@ -257,14 +262,16 @@ final class MemberSession implements AutoCloseable {
                         view.managedObjects());
         Map<ResourceKey, Document> derived =
                 new HashMap<>(
-                        importPlanner.plan(importer, snapshot.exported(), members, clock.instant()));
+                        importPlanner.plan(
+                                importer, snapshot.exported(), members, clock.instant()));
         derived.put(AgentObjects.PEERS, peersConfigMap(snapshot));
         return derived;
     }
 
     /**
- * Builds the ConfigMap that lists the agent's probe targets. The list includes this member; the agent skips its own entry.
- */
+     * Builds the ConfigMap that lists the agent's probe targets. The list includes this member; the
+     * agent skips its own entry.
+     */
     private Document peersConfigMap(FederationSnapshot snapshot) {
         List<LatencyPeer> peers =
                 snapshot.members().values().stream()

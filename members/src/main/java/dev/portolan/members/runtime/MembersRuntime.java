@@ -2,7 +2,6 @@ package dev.portolan.members.runtime;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
-
 import dev.portolan.members.connect.LoopDebouncer;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
@@ -36,17 +35,18 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The entry point of member cluster management on a control node. Every node keeps connections to all members. The leader also runs a {@link MemberSession} for each member, reports status, and renews tokens. {@link #close} stops the threads and waits for them.
+ * The entry point of member cluster management on a control node. Every node keeps connections to
+ * all members. The leader also runs a {@link MemberSession} for each member, reports status, and
+ * renews tokens. {@link #close} stops the threads and waits for them.
  */
 public final class MembersRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembersRuntime.class);
     private static final Duration MAX_DEBOUNCE = Duration.ofMillis(250);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    /**
- * Resource types that change often and do not affect any member.
- */
-    private static final Set<ResourceType> IGNORED_TYPES = Set.of(ResourceType.EVENTS, ResourceType.LEASES);
+    /** Resource types that change often and do not affect any member. */
+    private static final Set<ResourceType> IGNORED_TYPES =
+            Set.of(ResourceType.EVENTS, ResourceType.LEASES);
 
     private final FederationUid federation;
     private final MembersOptions options;
@@ -86,7 +86,14 @@ public final class MembersRuntime implements AutoCloseable {
         storeChanges = new StoreChangeSignal(store, List.of(), this::isRelevant);
         reporter =
                 new MemberStatusReporter(
-                        store, leadership, events, statusCache, snapshots, federation, options, clock);
+                        store,
+                        leadership,
+                        events,
+                        statusCache,
+                        snapshots,
+                        federation,
+                        options,
+                        clock);
         leadership.onChange(() -> {
             waker.invalidate();
             storeChanges.raise();
@@ -100,13 +107,15 @@ public final class MembersRuntime implements AutoCloseable {
                                 .name("members-tokens")
                                 .start(
                                         new TokenRenewal(
-                                                        store, connections, leadership, events, clock)
+                                                        store,
+                                                        connections,
+                                                        leadership,
+                                                        events,
+                                                        clock)
                                                 ::run));
     }
 
-    /**
- * Starts the background threads and returns without waiting for any member.
- */
+    /** Starts the background threads and returns without waiting for any member. */
     public static MembersRuntime start(
             ResourceStore store,
             Leadership leadership,
@@ -117,9 +126,7 @@ public final class MembersRuntime implements AutoCloseable {
         return new MembersRuntime(store, leadership, events, options, federation, clock);
     }
 
-    /**
- * Returns the port through which other modules read and write objects in member clusters.
- */
+    /** Returns the port through which other modules read and write objects in member clusters. */
     public MemberPort port() {
         return connections;
     }
@@ -127,14 +134,13 @@ public final class MembersRuntime implements AutoCloseable {
     private boolean isRelevant(WatchEvent event) {
         boolean relevant = !IGNORED_TYPES.contains(event.object().key().type());
         if (relevant && event.type() == WatchEvent.Type.DELETED) {
-            waker.invalidate(); // any member may retain a claim or a Job until its template is deleted
+            waker.invalidate(); // any member may retain a claim or a Job until its template is
+            // deleted
         }
         return relevant;
     }
 
-    /**
- * Returns the tunnels of members in pull mode.
- */
+    /** Returns the tunnels of members in pull mode. */
     public AgentTunnels tunnels() {
         return tunnels;
     }

@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Wakes the member sessions that are affected by a change in the store or in a member's observed state. Thread-safe.
+ * Wakes the member sessions that are affected by a change in the store or in a member's observed
+ * state. Thread-safe.
  */
 final class SessionWaker {
     private final Map<ClusterName, MemberSession> sessions;
@@ -36,8 +37,9 @@ final class SessionWaker {
     }
 
     /**
- * Wakes the sessions whose inputs differ from the previous snapshot. Only one thread may call it.
- */
+     * Wakes the sessions whose inputs differ from the previous snapshot. Only one thread may call
+     * it.
+     */
     void onStoreChanged(FederationSnapshot snapshot) {
         FederationSnapshot before = lastSnapshot;
         lastSnapshot = snapshot;
@@ -49,14 +51,16 @@ final class SessionWaker {
     }
 
     /**
- * Wakes the apply loop of the member, and of other members that may be waiting for its replicas.
- */
+     * Wakes the apply loop of the member, and of other members that may be waiting for its
+     * replicas.
+     */
     void onViewChanged(ClusterName member, Set<ResourceKey> changedCopies) {
         wake(Set.of(member), MemberSession::wakeApplier);
         FederationSnapshot snapshot = lastSnapshot;
         if (snapshot != null && !changedCopies.isEmpty()) {
             wake(
-                    AffectedMembers.hostingAnyOf(changedCopies, snapshot.intents(), statusCache.all()),
+                    AffectedMembers.hostingAnyOf(
+                            changedCopies, snapshot.intents(), statusCache.all()),
                     MemberSession::wakeApplier);
         }
     }

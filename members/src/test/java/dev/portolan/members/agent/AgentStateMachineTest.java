@@ -12,8 +12,10 @@ import java.util.List;
 
 class AgentStateMachineTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-    private static final LatencyPeer LON = new LatencyPeer(new ClusterName("lon"), "127.20.2.1", 8080);
-    private static final LatencyPeer ORE = new LatencyPeer(new ClusterName("ore"), "127.20.4.1", 8080);
+    private static final LatencyPeer LON =
+            new LatencyPeer(new ClusterName("lon"), "127.20.2.1", 8080);
+    private static final LatencyPeer ORE =
+            new LatencyPeer(new ClusterName("ore"), "127.20.4.1", 8080);
 
     private final AgentStateMachine stateMachine = new AgentStateMachine(AgentTiming.DEFAULTS);
     private AgentStateMachine.State state = AgentStateMachine.State.initial(START);
@@ -21,7 +23,8 @@ class AgentStateMachineTest {
     @Test
     void startsByRenewingHeartbeatAndReadingPeers() {
         assertThat(tick(0))
-                .containsExactly(new AgentStateMachine.RenewHeartbeat(), new AgentStateMachine.ReadPeers());
+                .containsExactly(
+                        new AgentStateMachine.RenewHeartbeat(), new AgentStateMachine.ReadPeers());
         assertThat(tick(1)).isEmpty();
         feed(new AgentStateMachine.PeersRead(List.of(LON)), 1);
         assertThat(tick(5)).contains(new AgentStateMachine.RenewHeartbeat());
@@ -65,11 +68,13 @@ class AgentStateMachineTest {
     void reportsFirstMeasurementsAsSoonAsTheRoundEnds() {
         tick(0);
         feed(new AgentStateMachine.PeersRead(List.of(LON, ORE)), 0);
-        assertThat(tick(1)).contains(new AgentStateMachine.Probe(LON), new AgentStateMachine.Probe(ORE));
+        assertThat(tick(1))
+                .contains(new AgentStateMachine.Probe(LON), new AgentStateMachine.Probe(ORE));
         feed(new AgentStateMachine.ProbeSucceeded(LON.name(), 12.5), 1);
         assertThat(tick(1)).as("the other peer's probe is in flight").isEmpty();
         feed(new AgentStateMachine.ProbeFailed(ORE.name()), 2);
-        AgentStateMachine.WriteReport first = new AgentStateMachine.WriteReport(report(sample(LON, 1)));
+        AgentStateMachine.WriteReport first =
+                new AgentStateMachine.WriteReport(report(sample(LON, 1)));
         assertThat(tick(2)).contains(first);
         feed(new AgentStateMachine.ReportWritten(first.report()), 2);
         feed(new AgentStateMachine.ProbeSucceeded(LON.name(), 12.5), 3);
@@ -83,10 +88,14 @@ class AgentStateMachineTest {
         tick(0);
         feed(new AgentStateMachine.PeersRead(List.of(LON)), 0);
         feed(new AgentStateMachine.ProbeSucceeded(LON.name(), 12.5), 1);
-        feed(new AgentStateMachine.PeersRead(List.of(new LatencyPeer(LON.name(), "127.20.9.1", 8080))), 2);
+        feed(
+                new AgentStateMachine.PeersRead(
+                        List.of(new LatencyPeer(LON.name(), "127.20.9.1", 8080))),
+                2);
         assertThat(state.windows()).isEmpty();
         feed(new AgentStateMachine.ProbeSucceeded(LON.name(), 12.5), 3);
-        assertThat(tick(1_000)).noneMatch(effect -> effect instanceof AgentStateMachine.WriteReport);
+        assertThat(tick(1_000))
+                .noneMatch(effect -> effect instanceof AgentStateMachine.WriteReport);
     }
 
     @Test
@@ -103,7 +112,9 @@ class AgentStateMachineTest {
         feed(new AgentStateMachine.ProbeSucceeded(LON.name(), 12.5), 4);
         feed(new AgentStateMachine.ProbeFailed(LON.name()), 5);
         feed(new AgentStateMachine.ProbeFailed(LON.name()), 5);
-        assertThat(state.reachability().get(LON.name()).unreachable()).as("not three in a row").isFalse();
+        assertThat(state.reachability().get(LON.name()).unreachable())
+                .as("not three in a row")
+                .isFalse();
         feed(new AgentStateMachine.ProbeFailed(LON.name()), 5);
         assertThat(writeDueReport(5).unreachable()).containsExactly(LON.name());
 
@@ -113,9 +124,7 @@ class AgentStateMachineTest {
         assertThat(writeDueReport(6).unreachable()).isEmpty();
     }
 
-    /**
- * Returns the report that is due at the given second, and acknowledges its write.
- */
+    /** Returns the report that is due at the given second, and acknowledges its write. */
     private AgentReport writeDueReport(long second) {
         AgentReport report =
                 tick(second).stream()
@@ -152,7 +161,8 @@ class AgentStateMachineTest {
     }
 
     private List<AgentStateMachine.Effect> feed(AgentStateMachine.Input input, long second) {
-        AgentStateMachine.Transition transition = stateMachine.step(state, input, START.plusSeconds(second));
+        AgentStateMachine.Transition transition =
+                stateMachine.step(state, input, START.plusSeconds(second));
         state = transition.state();
         return transition.effects();
     }

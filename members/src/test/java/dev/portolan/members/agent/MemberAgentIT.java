@@ -76,7 +76,8 @@ class MemberAgentIT {
                 MemberAgent.start(
                         new ClusterName("fra"),
                         api,
-                        new PeerProbe(vertx, Optional.of(InetAddress.ofLiteral("127.0.0.9")), TIMEOUT),
+                        new PeerProbe(
+                                vertx, Optional.of(InetAddress.ofLiteral("127.0.0.9")), TIMEOUT),
                         gate,
                         AgentTiming.DEMO,
                         InstantSource.system());

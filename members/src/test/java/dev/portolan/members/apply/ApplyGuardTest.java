@@ -45,7 +45,9 @@ class ApplyGuardTest {
                         guard(ResourceType.CONFIG_MAPS, configMap("a"), false)
                                 .reasonToRefuse(stamped(configMap("a"), OTHER_FEDERATION, 1)))
                 .isPresent();
-        assertThat(guard(ResourceType.CONFIG_MAPS, configMap("a"), true).reasonToRefuse(configMap("a")))
+        assertThat(
+                        guard(ResourceType.CONFIG_MAPS, configMap("a"), true)
+                                .reasonToRefuse(configMap("a")))
                 .isPresent();
     }
 
@@ -58,7 +60,8 @@ class ApplyGuardTest {
                         false);
         assertThat(guard.reasonToRefuse(json("{'metadata': {'labels': {'team': 'a'}}}"))).isEmpty();
         assertThat(
-                        guard.reasonToRefuse(json("{'metadata': {'labels': {'enforce': 'restricted'}}}"))
+                        guard.reasonToRefuse(
+                                        json("{'metadata': {'labels': {'enforce': 'restricted'}}}"))
                                 .orElseThrow())
                 .contains("metadata.labels.enforce");
     }

@@ -33,7 +33,8 @@ class ApplyPlannerTest {
     private final Map<ResourceKey, DesiredObject> desiredObjects = new HashMap<>();
     private final Map<ResourceKey, Document> liveObjects = new HashMap<>();
     private final Map<ResourceKey, Document> derived = new HashMap<>();
-    private final Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts = new HashMap<>();
+    private final Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts =
+            new HashMap<>();
     private final Map<ResourceKey, String> autoscalers = new HashMap<>();
     private final Map<Namespace, StoredObject> namespaces = new HashMap<>();
     private boolean templatesExist;
@@ -82,7 +83,8 @@ class ApplyPlannerTest {
         liveObjects.put(WEB, render(WEB, 3));
         ApplyPlan.Apply grown = plan().applies().getFirst();
         var guard = new ApplyGuard(grown, false);
-        assertThat(guard.retainMemberFields(grown.body(), render(WEB, 3))).isEqualTo(render(WEB, 6));
+        assertThat(guard.retainMemberFields(grown.body(), render(WEB, 3)))
+                .isEqualTo(render(WEB, 6));
         Document scaledDown =
                 render(WEB, 6).edit(root -> root.withObject("/spec").put("replicas", 4));
         assertThat(guard.retainMemberFields(grown.body(), scaledDown)).isEqualTo(scaledDown);
@@ -154,7 +156,9 @@ class ApplyPlannerTest {
         Document reported =
                 deployment("web", 5).edit(root -> root.withObject("/status").put("replicas", 2));
         desiredObjects.put(
-                WEB, new DesiredObject(stored(ResourceType.DEPLOYMENTS, reported, 9), 2, Map.of(FRA, 2)));
+                WEB,
+                new DesiredObject(
+                        stored(ResourceType.DEPLOYMENTS, reported, 9), 2, Map.of(FRA, 2)));
         assertThat(plan()).isEqualTo(ApplyPlan.EMPTY);
     }
 
@@ -162,7 +166,8 @@ class ApplyPlannerTest {
     void repairsDriftButIgnoresServerNormalization() {
         place(ResourceType.CONFIG_MAPS, configMap("settings"), 0, FRA);
         Document applied = plan().applies().getFirst().body();
-        liveObjects.put(SETTINGS, applied.edit(root -> root.withObject("/data").put("colour", "red")));
+        liveObjects.put(
+                SETTINGS, applied.edit(root -> root.withObject("/data").put("colour", "red")));
         assertThat(plan().applies().getFirst().reason())
                 .isEqualTo("was changed in the member at data.colour");
         assertThat(planner.plan(context(), Map.of(SETTINGS, Set.of("data.colour"))))
@@ -176,7 +181,8 @@ class ApplyPlannerTest {
                 SETTINGS,
                 configMap("settings")
                         .edit(root ->
-                                root.withObject("/metadata/annotations").put(ManagedMetadata.REVISION, "8")));
+                                root.withObject("/metadata/annotations")
+                                        .put(ManagedMetadata.REVISION, "8")));
         assertThat(plan().applies()).isEmpty();
         assertThat(plan().waiting())
                 .containsEntry(SETTINGS, "the member has revision 8, which is newer than 5");
@@ -207,13 +213,19 @@ class ApplyPlannerTest {
         place(ResourceType.CONFIG_MAPS, configMap("settings"), 0, LON);
         liveObjects.put(SETTINGS, configMap("settings"));
         liveObjects.put(WEB, render(WEB, 2));
-        replicaCounts.put(WEB, Map.of(FRA, new MemberReplicaCounts(2, 2), LON, new MemberReplicaCounts(2, 0)));
+        replicaCounts.put(
+                WEB,
+                Map.of(FRA, new MemberReplicaCounts(2, 2), LON, new MemberReplicaCounts(2, 0)));
         assertThat(plan().deletes()).isEmpty();
         assertThat(plan().applies()).isEmpty();
         assertThat(plan().waiting()).containsOnlyKeys(WEB, SETTINGS);
-        replicaCounts.put(WEB, Map.of(FRA, new MemberReplicaCounts(2, 2), LON, new MemberReplicaCounts(2, 1)));
+        replicaCounts.put(
+                WEB,
+                Map.of(FRA, new MemberReplicaCounts(2, 2), LON, new MemberReplicaCounts(2, 1)));
         assertThat(plan().applies().getFirst().body().at("spec", "replicas").asInt()).isEqualTo(1);
-        replicaCounts.put(WEB, Map.of(FRA, new MemberReplicaCounts(1, 1), LON, new MemberReplicaCounts(2, 2)));
+        replicaCounts.put(
+                WEB,
+                Map.of(FRA, new MemberReplicaCounts(1, 1), LON, new MemberReplicaCounts(2, 2)));
         assertThat(plan().deletes()).containsExactly(WEB, SETTINGS);
     }
 
@@ -244,7 +256,8 @@ class ApplyPlannerTest {
     @Test
     void updatePreservesAutoscaledReplicaCount() {
         place(ResourceType.DEPLOYMENTS, deployment("web", 2), 2, FRA);
-        liveObjects.put(WEB, render(WEB, 2).edit(root -> root.withObject("/spec").put("replicas", 3)));
+        liveObjects.put(
+                WEB, render(WEB, 2).edit(root -> root.withObject("/spec").put("replicas", 3)));
         assertThat(plan().applies()).hasSize(1);
         autoscalers.put(WEB, "web");
         assertThat(plan().applies()).isEmpty();
@@ -267,9 +280,21 @@ class ApplyPlannerTest {
     void aMoveEndsEvenIfAnAutoscalerKeepsTheNewCopyBelowItsShare() {
         place(ResourceType.DEPLOYMENTS, deployment("web", 4), 4, LON);
         liveObjects.put(WEB, render(WEB, 4));
-        replicaCounts.put(WEB, Map.of(FRA, new MemberReplicaCounts(4, 4), LON, new MemberReplicaCounts(2, 1).adjustedForAutoscaler(4)));
+        replicaCounts.put(
+                WEB,
+                Map.of(
+                        FRA,
+                        new MemberReplicaCounts(4, 4),
+                        LON,
+                        new MemberReplicaCounts(2, 1).adjustedForAutoscaler(4)));
         assertThat(plan().deletes()).isEmpty();
-        replicaCounts.put(WEB, Map.of(FRA, new MemberReplicaCounts(4, 4), LON, new MemberReplicaCounts(2, 2).adjustedForAutoscaler(4)));
+        replicaCounts.put(
+                WEB,
+                Map.of(
+                        FRA,
+                        new MemberReplicaCounts(4, 4),
+                        LON,
+                        new MemberReplicaCounts(2, 2).adjustedForAutoscaler(4)));
         assertThat(plan().deletes()).containsExactly(WEB);
     }
 
@@ -304,7 +329,8 @@ class ApplyPlannerTest {
     void jobDoesNotStartWhileRunningElsewhereOrAfterFinishing() {
         place(ResourceType.JOBS, job("False"), 1, FRA);
         assertThat(plan().applies()).hasSize(1);
-        replicaCounts.put(key(ResourceType.JOBS, "sum"), Map.of(LON, new MemberReplicaCounts(1, 1)));
+        replicaCounts.put(
+                key(ResourceType.JOBS, "sum"), Map.of(LON, new MemberReplicaCounts(1, 1)));
         assertThat(plan().applies()).isEmpty();
         replicaCounts.clear();
         place(ResourceType.JOBS, job("True"), 1, FRA);
@@ -318,7 +344,8 @@ class ApplyPlannerTest {
                 jobKey,
                 job("True")
                         .edit(root ->
-                                root.withObject("/metadata/annotations").put(ManagedMetadata.REVISION, "4")));
+                                root.withObject("/metadata/annotations")
+                                        .put(ManagedMetadata.REVISION, "4")));
         assertThat(plan().deletes()).containsExactly(jobKey);
         templatesExist = true;
         assertThat(plan().deletes()).isEmpty();
@@ -340,12 +367,14 @@ class ApplyPlannerTest {
     }
 
     private void place(ResourceType type, Document template, int replicas, ClusterName member) {
-        DesiredObject desired = new DesiredObject(stored(type, template, 5), replicas, Map.of(member, replicas));
+        DesiredObject desired =
+                new DesiredObject(stored(type, template, 5), replicas, Map.of(member, replicas));
         desiredObjects.put(desired.key(), desired);
     }
 
     private ApplyContext context() {
-        DesiredState desiredState = new DesiredState(desiredObjects, _ -> templatesExist, namespaces, holds);
+        DesiredState desiredState =
+                new DesiredState(desiredObjects, _ -> templatesExist, namespaces, holds);
         Set<ResourceType> synced = desiredState.types();
         return new ApplyContext(
                 FRA,

@@ -43,7 +43,9 @@ class ApplyStateMachineTest {
         assertThat(failApply("quota exceeded", 0)).hasSize(1);
         assertThat(reconcile(400)).isEmpty();
         assertThat(reconcile(500)).hasSize(1);
-        assertThat(failApply("quota exceeded", 500)).as("the same message is not reported again").isEmpty();
+        assertThat(failApply("quota exceeded", 500))
+                .as("the same message is not reported again")
+                .isEmpty();
         assertThat(reconcile(1_400)).isEmpty();
         assertThat(reconcile(1_500)).hasSize(1);
         assertThat(failApply("another error", 1_500)).hasSize(1);
@@ -87,7 +89,8 @@ class ApplyStateMachineTest {
     @Test
     void serverNormalizationIsNotDrift() {
         reconcile(0);
-        Document normalised = manifest().edit(root -> root.withObject("/data").put("colour", "BLUE"));
+        Document normalised =
+                manifest().edit(root -> root.withObject("/data").put("colour", "BLUE"));
         feed(new ApplyStateMachine.Applied(creation(), normalised), 0);
         liveObjects.put(SETTINGS, normalised);
         assertThat(reconcile(100)).isEmpty();
@@ -95,7 +98,8 @@ class ApplyStateMachineTest {
 
     @Test
     void repairsDriftOnceWhileWatchLags() {
-        liveObjects.put(SETTINGS, manifest().edit(root -> root.withObject("/data").put("colour", "red")));
+        liveObjects.put(
+                SETTINGS, manifest().edit(root -> root.withObject("/data").put("colour", "red")));
         var repair = (ApplyStateMachine.ExecuteWrites) reconcile(0).getFirst();
         feed(new ApplyStateMachine.Applied(repair.applies().getFirst(), manifest()), 0);
         assertThat(reconcile(100)).isEmpty();
@@ -117,13 +121,20 @@ class ApplyStateMachineTest {
                         Map.of(),
                         Map.of());
         assertThat(ApplyStateMachine.checkPrerequisites(state, creation(), context()))
-                .contains(new ApplyStateMachine.Failed(SETTINGS, ManagedMetadata.contentDigest(manifest()), "fra: forbidden"));
+                .contains(
+                        new ApplyStateMachine.Failed(
+                                SETTINGS,
+                                ManagedMetadata.contentDigest(manifest()),
+                                "fra: forbidden"));
     }
 
     @Test
     void failedNamespaceBlocksItsObjects() {
         assertThat(ApplyStateMachine.checkPrerequisites(state, creation(), context())).isEmpty();
-        feed(new ApplyStateMachine.Failed(ResourceKey.of(ResourceType.NAMESPACES, "shop"), "", "no"), 0);
+        feed(
+                new ApplyStateMachine.Failed(
+                        ResourceKey.of(ResourceType.NAMESPACES, "shop"), "", "no"),
+                0);
         assertThat(ApplyStateMachine.checkPrerequisites(state, creation(), context())).isPresent();
     }
 
@@ -133,13 +144,15 @@ class ApplyStateMachineTest {
         Document spec =
                 Document.empty()
                         .edit(root ->
-                                root.withObject("/metadata/labels").put(ManagedMetadata.DERIVED, "import"));
+                                root.withObject("/metadata/labels")
+                                        .put(ManagedMetadata.DERIVED, "import"));
         Document withStatus =
                 spec.edit(
                         root -> root.withObject("/status").put("endpointSliceObjects", "Present"));
         feed(
                 new ApplyStateMachine.Applied(
-                        new ApplyPlan.Apply(key, withStatus, "new", Optional.empty(), false), withStatus),
+                        new ApplyPlan.Apply(key, withStatus, "new", Optional.empty(), false),
+                        withStatus),
                 0);
         var staleContext =
                 new ApplyContext(
@@ -158,12 +171,14 @@ class ApplyStateMachineTest {
 
     @Test
     void backlogInOneNamespaceDoesNotDelayOthers() {
-        Map<ResourceKey, DesiredObject> desiredState = new HashMap<>(Map.of(SETTINGS, desiredObject()));
+        Map<ResourceKey, DesiredObject> desiredState =
+                new HashMap<>(Map.of(SETTINGS, desiredObject()));
         for (int i = 0; i < ApplyStateMachine.MAX_WRITES_PER_NAMESPACE + 2; i++) {
             Document busy =
                     configMap("c" + i)
                             .edit(root -> root.withObject("/metadata").put("namespace", "busy"));
-            var desired = new DesiredObject(stored(ResourceType.CONFIG_MAPS, busy, 5), 0, Map.of(FRA, 0));
+            var desired =
+                    new DesiredObject(stored(ResourceType.CONFIG_MAPS, busy, 5), 0, Map.of(FRA, 0));
             desiredState.put(desired.key(), desired);
         }
         var obsolete = new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of("busy"), "old");
@@ -188,7 +203,8 @@ class ApplyStateMachineTest {
         assertThat(first.deletes()).isEmpty();
         assertThat(first.hasBacklog()).isTrue();
 
-        first.applies().forEach(apply -> feed(new ApplyStateMachine.Applied(apply, apply.body()), 0));
+        first.applies()
+                .forEach(apply -> feed(new ApplyStateMachine.Applied(apply, apply.body()), 0));
         var second = (ApplyStateMachine.ExecuteWrites) feed(reconcile, 1).getFirst();
         assertThat(second.applies()).hasSize(2);
         assertThat(second.deletes()).containsExactly(obsolete);
@@ -209,11 +225,15 @@ class ApplyStateMachineTest {
 
     private ApplyContext context() {
         DesiredState desiredState = new DesiredState(Map.of(SETTINGS, desiredObject()), _ -> true);
-        return new ApplyContext(FRA, Map.of(), desiredState, Map.of(), liveObjects, Map.of(), facts, false);
+        return new ApplyContext(
+                FRA, Map.of(), desiredState, Map.of(), liveObjects, Map.of(), facts, false);
     }
 
     private List<ApplyStateMachine.Effect> failApply(String message, long millis) {
-        return feed(new ApplyStateMachine.Failed(SETTINGS, ManagedMetadata.contentDigest(manifest()), message), millis);
+        return feed(
+                new ApplyStateMachine.Failed(
+                        SETTINGS, ManagedMetadata.contentDigest(manifest()), message),
+                millis);
     }
 
     private ApplyPlan.Apply creation() {
@@ -225,7 +245,8 @@ class ApplyStateMachineTest {
     }
 
     private List<ApplyStateMachine.Effect> feed(ApplyStateMachine.Input input, long millis) {
-        ApplyStateMachine.Transition transition = stateMachine.step(state, input, START.plusMillis(millis));
+        ApplyStateMachine.Transition transition =
+                stateMachine.step(state, input, START.plusMillis(millis));
         state = transition.state();
         return transition.effects();
     }

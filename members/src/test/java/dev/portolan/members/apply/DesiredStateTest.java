@@ -34,9 +34,13 @@ class DesiredStateTest {
         putTemplate(
                 ResourceType.DEPLOYMENTS,
                 stored(ResourceType.DEPLOYMENTS, deployment("api", 3), 1));
-        putTemplate(ResourceType.CONFIG_MAPS, stored(ResourceType.CONFIG_MAPS, configMap("settings"), 1));
-        DesiredState desiredState = desiredStateOf(placement("web", "fra", 3), placement("api", "lon", 2));
-        DesiredObject settings = desiredState.byKey().get(key(ResourceType.CONFIG_MAPS, "settings"));
+        putTemplate(
+                ResourceType.CONFIG_MAPS,
+                stored(ResourceType.CONFIG_MAPS, configMap("settings"), 1));
+        DesiredState desiredState =
+                desiredStateOf(placement("web", "fra", 3), placement("api", "lon", 2));
+        DesiredObject settings =
+                desiredState.byKey().get(key(ResourceType.CONFIG_MAPS, "settings"));
         assertThat(settings.shares())
                 .containsOnly(Map.entry(name("fra"), 0), Map.entry(name("lon"), 0));
         assertThat(desiredState.byKey().get(key(ResourceType.DEPLOYMENTS, "web")).shares())

@@ -32,6 +32,8 @@ class DriftDetectorTest {
     void findsDifferingPaths(String description, String applied, String live, String paths) {
         Set<String> expected =
                 paths.equals("-") ? Set.of() : new TreeSet<>(Arrays.asList(paths.split(",")));
-        assertThat(DriftDetector.differingPaths(json(applied), json(live))).as(description).isEqualTo(expected);
+        assertThat(DriftDetector.differingPaths(json(applied), json(live)))
+                .as(description)
+                .isEqualTo(expected);
     }
 }

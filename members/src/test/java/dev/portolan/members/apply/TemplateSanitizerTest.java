@@ -24,7 +24,9 @@ class TemplateSanitizerTest {
                     keeps a manual selector | {'kind':'Job','metadata':{},'spec':{'manualSelector':true,'selector':{'a':'b'}}} | {'kind':'Job','metadata':{},'spec':{'manualSelector':true,'selector':{'a':'b'}}}
                     """)
     void removesServerManagedFields(String description, String template, String expected) {
-        assertThat(TemplateSanitizer.sanitize(json(template))).as(description).isEqualTo(json(expected));
+        assertThat(TemplateSanitizer.sanitize(json(template)))
+                .as(description)
+                .isEqualTo(json(expected));
     }
 
     @Test

@@ -22,37 +22,86 @@ class WorkloadMoveRuleTest {
     @Test
     void autoscaledCopyCountsOnlyForItsAppliedShare() {
         DesiredObject drained = desiredObject(deployment("web", 6), 6, Map.of(LON, 6));
-        assertThat(replicasInFra(drained, new MemberReplicaCounts(3, 3), new MemberReplicaCounts(3, 3).adjustedForAutoscaler(3))).isEqualTo(3);
-        assertThat(replicasInFra(drained, new MemberReplicaCounts(3, 3), new MemberReplicaCounts(6, 4).adjustedForAutoscaler(6))).isEqualTo(2);
-        assertThat(replicasInFra(drained, new MemberReplicaCounts(3, 3), new MemberReplicaCounts(6, 6).adjustedForAutoscaler(6))).isZero();
+        assertThat(
+                        replicasInFra(
+                                drained,
+                                new MemberReplicaCounts(3, 3),
+                                new MemberReplicaCounts(3, 3).adjustedForAutoscaler(3)))
+                .isEqualTo(3);
+        assertThat(
+                        replicasInFra(
+                                drained,
+                                new MemberReplicaCounts(3, 3),
+                                new MemberReplicaCounts(6, 4).adjustedForAutoscaler(6)))
+                .isEqualTo(2);
+        assertThat(
+                        replicasInFra(
+                                drained,
+                                new MemberReplicaCounts(3, 3),
+                                new MemberReplicaCounts(6, 6).adjustedForAutoscaler(6)))
+                .isZero();
     }
 
     @Test
     void aMoveKeepsTheOldCopiesUntilTheNewOnesAreReady() {
         DesiredObject moved = desiredObject(deployment("web", 3), 3, Map.of(LON, 3));
-        assertThat(WorkloadMoveRule.replicasToRun(moved, FRA, Map.of(FRA, new MemberReplicaCounts(3, 3)))).isEqualTo(3);
-        assertThat(replicasInFra(moved, new MemberReplicaCounts(3, 3), new MemberReplicaCounts(3, 0))).isEqualTo(3);
-        assertThat(replicasInFra(moved, new MemberReplicaCounts(3, 3), new MemberReplicaCounts(3, 2))).isEqualTo(1);
-        assertThat(replicasInFra(moved, new MemberReplicaCounts(3, 3), new MemberReplicaCounts(3, 3))).isZero();
+        assertThat(
+                        WorkloadMoveRule.replicasToRun(
+                                moved, FRA, Map.of(FRA, new MemberReplicaCounts(3, 3))))
+                .isEqualTo(3);
+        assertThat(
+                        replicasInFra(
+                                moved,
+                                new MemberReplicaCounts(3, 3),
+                                new MemberReplicaCounts(3, 0)))
+                .isEqualTo(3);
+        assertThat(
+                        replicasInFra(
+                                moved,
+                                new MemberReplicaCounts(3, 3),
+                                new MemberReplicaCounts(3, 2)))
+                .isEqualTo(1);
+        assertThat(
+                        replicasInFra(
+                                moved,
+                                new MemberReplicaCounts(3, 3),
+                                new MemberReplicaCounts(3, 3)))
+                .isZero();
     }
 
     @Test
     void keepsLastCopyWhenWorkloadIsUnplaced() {
         DesiredObject unplaced = desiredObject(deployment("web", 3), 3, Map.of());
-        assertThat(WorkloadMoveRule.replicasToRun(unplaced, FRA, Map.of(FRA, new MemberReplicaCounts(3, 3)))).isEqualTo(3);
+        assertThat(
+                        WorkloadMoveRule.replicasToRun(
+                                unplaced, FRA, Map.of(FRA, new MemberReplicaCounts(3, 3))))
+                .isEqualTo(3);
     }
 
     @Test
     void scalesDownOnlyAsReplicasBecomeReadyElsewhere() {
         DesiredObject spread = desiredObject(deployment("web", 4), 4, Map.of(FRA, 1, LON, 3));
-        assertThat(replicasInFra(spread, new MemberReplicaCounts(4, 4), new MemberReplicaCounts(3, 1))).isEqualTo(3);
-        assertThat(replicasInFra(spread, new MemberReplicaCounts(3, 3), new MemberReplicaCounts(3, 3))).isEqualTo(1);
+        assertThat(
+                        replicasInFra(
+                                spread,
+                                new MemberReplicaCounts(4, 4),
+                                new MemberReplicaCounts(3, 1)))
+                .isEqualTo(3);
+        assertThat(
+                        replicasInFra(
+                                spread,
+                                new MemberReplicaCounts(3, 3),
+                                new MemberReplicaCounts(3, 3)))
+                .isEqualTo(1);
     }
 
     @Test
     void requestedScaleDownIsImmediate() {
         DesiredObject smaller = desiredObject(deployment("web", 1), 1, Map.of(FRA, 1));
-        assertThat(WorkloadMoveRule.replicasToRun(smaller, FRA, Map.of(FRA, new MemberReplicaCounts(5, 5)))).isEqualTo(1);
+        assertThat(
+                        WorkloadMoveRule.replicasToRun(
+                                smaller, FRA, Map.of(FRA, new MemberReplicaCounts(5, 5))))
+                .isEqualTo(1);
     }
 
     @Test
@@ -61,9 +110,13 @@ class WorkloadMoveRuleTest {
         MemberReplicaCounts full = new MemberReplicaCounts(3, 3);
         assertThat(
                         WorkloadMoveRule.replicasToRun(
-                                duplicated, FRA, Map.of(FRA, full, LON, full, TYO, new MemberReplicaCounts(3, 1))))
+                                duplicated,
+                                FRA,
+                                Map.of(FRA, full, LON, full, TYO, new MemberReplicaCounts(3, 1))))
                 .isEqualTo(2);
-        assertThat(WorkloadMoveRule.replicasToRun(duplicated, FRA, Map.of(FRA, full, LON, full, TYO, full)))
+        assertThat(
+                        WorkloadMoveRule.replicasToRun(
+                                duplicated, FRA, Map.of(FRA, full, LON, full, TYO, full)))
                 .isZero();
     }
 
@@ -76,11 +129,13 @@ class WorkloadMoveRuleTest {
         assertThat(WorkloadMoveRule.blockingMember(moved, LON, Map.of())).isEmpty();
     }
 
-    private static int replicasInFra(DesiredObject desired, MemberReplicaCounts fra, MemberReplicaCounts lon) {
+    private static int replicasInFra(
+            DesiredObject desired, MemberReplicaCounts fra, MemberReplicaCounts lon) {
         return WorkloadMoveRule.replicasToRun(desired, FRA, Map.of(FRA, fra, LON, lon));
     }
 
-    private static DesiredObject desiredObject(Document template, int requestedReplicas, Map<ClusterName, Integer> shares) {
+    private static DesiredObject desiredObject(
+            Document template, int requestedReplicas, Map<ClusterName, Integer> shares) {
         ResourceType type =
                 template.kind().equals("StatefulSet")
                         ? ResourceType.STATEFUL_SETS

@@ -44,7 +44,8 @@ class ConnectionFingerprintTest {
     void changesWithEndpointOrMissingSecret() {
         Document moved = MEMBER.edit(root -> root.withObject("/spec").put("endpoint", "https://b"));
 
-        assertThat(ConnectionFingerprint.of(moved, secret("{\"data\":{\"token\":\"YQ==\"}}"))).isNotEqualTo(BASELINE);
+        assertThat(ConnectionFingerprint.of(moved, secret("{\"data\":{\"token\":\"YQ==\"}}")))
+                .isNotEqualTo(BASELINE);
         assertThat(ConnectionFingerprint.of(MEMBER, Optional.empty())).isNotEqualTo(BASELINE);
     }
 
@@ -52,7 +53,9 @@ class ConnectionFingerprintTest {
     void toStringHidesSecretAndDigest() {
         assertThat(
                         new MemberConnectionRegistry.Unusable(
-                                MemberConnectionRegistry.Reason.CredentialsInvalid, "no token", BASELINE))
+                                MemberConnectionRegistry.Reason.CredentialsInvalid,
+                                "no token",
+                                BASELINE))
                 .asString()
                 .doesNotContain("YQ==")
                 .doesNotContain(BASELINE.digest());

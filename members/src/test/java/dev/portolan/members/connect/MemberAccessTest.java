@@ -47,7 +47,8 @@ class MemberAccessTest {
                     .isInstanceOfSatisfying(
                             MemberAccess.Usable.class,
                             usable ->
-                                    assertThat(usable.access().credentials().clientCertificate()).isPresent());
+                                    assertThat(usable.access().credentials().clientCertificate())
+                                            .isPresent());
         }
     }
 
@@ -90,7 +91,10 @@ class MemberAccessTest {
                 .isEqualTo(
                         new MemberAccess.Unusable(
                                 MemberConnectionRegistry.Reason.CredentialsInvalid,
-                                "Secret portolan-system/member-fra has no kubeconfig, and spec.endpoint of the MemberCluster is missing: add a kubeconfig, or set spec.endpoint to a URL such as https://10.0.0.1:6443"));
+                                "Secret portolan-system/member-fra has no kubeconfig, and"
+                                        + " spec.endpoint of the MemberCluster is missing: add a"
+                                        + " kubeconfig, or set spec.endpoint to a URL such as"
+                                        + " https://10.0.0.1:6443"));
     }
 
     @ParameterizedTest
@@ -119,7 +123,8 @@ class MemberAccessTest {
         String both = kubeconfig(KUBECONFIG).replace("{", "{'token': 'c2VjcmV0', ");
         assertInvalid(
                 parse(ENDPOINT, both),
-                "Secret portolan-system/member-fra, key kubeconfig cannot be combined with token: remove either the kubeconfig or the other keys");
+                "Secret portolan-system/member-fra, key kubeconfig cannot be combined with token:"
+                        + " remove either the kubeconfig or the other keys");
     }
 
     private static void assertInvalid(MemberAccess.ParseResult result, String message) {

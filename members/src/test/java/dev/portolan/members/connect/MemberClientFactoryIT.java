@@ -70,8 +70,9 @@ class MemberClientFactoryIT {
     }
 
     /**
- * Sends a request with the credentials and returns the {@code Authorization} header that the server receives.
- */
+     * Sends a request with the credentials and returns the {@code Authorization} header that the
+     * server receives.
+     */
     private String authorizationHeaderFor(MemberCredentials credentials) throws IOException {
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

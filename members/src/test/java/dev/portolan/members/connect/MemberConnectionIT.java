@@ -28,7 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Tests a member connection against stub API servers with and without aggregated discovery (KEP-3352), and against wrong endpoints.
+ * Tests a member connection against stub API servers with and without aggregated discovery
+ * (KEP-3352), and against wrong endpoints.
  */
 class MemberConnectionIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -99,7 +100,8 @@ class MemberConnectionIT {
                 """);
         documents.put("/api/v1", resourceList("v1", "pods", "Pod"));
         documents.put("/apis/apps/v1", resourceList("apps/v1", "deployments", "Deployment"));
-        documents.put("/apis/apps/v1beta1", resourceList("apps/v1beta1", "deployments", "Deployment"));
+        documents.put(
+                "/apis/apps/v1beta1", resourceList("apps/v1beta1", "deployments", "Deployment"));
 
         ApiCatalog catalog = discover();
 
@@ -127,7 +129,8 @@ class MemberConnectionIT {
 
         try (var connection = new MemberConnection(new ClusterName("fra"), client, TIMEOUT)) {
             assertThatThrownBy(() ->
-                            connection.apply(derived, new Term(1), MemberConnection.WriteGuard.NONE))
+                            connection.apply(
+                                    derived, new Term(1), MemberConnection.WriteGuard.NONE))
                     .isInstanceOf(MemberException.class);
         }
         assertThat(requestedPaths)
@@ -139,7 +142,8 @@ class MemberConnectionIT {
     void connectionErrorNamesEndpointAndCause() throws Exception {
         try (var plaintextServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String endpoint = "https://127.0.0.1:" + plaintextServer.getLocalPort();
-            Thread serverThread = Thread.startVirtualThread(() -> respondInPlaintext(plaintextServer));
+            Thread serverThread =
+                    Thread.startVirtualThread(() -> respondInPlaintext(plaintextServer));
             assertThatThrownBy(() -> discover(endpoint))
                     .isInstanceOf(MemberException.class)
                     .hasMessageContaining(endpoint)

@@ -55,7 +55,9 @@ class MemberKubeconfigTest {
     @Test
     void readsTheServerName() {
         assertThat(
-                        read(singleContextKubeconfig("server: https://10.0.0.1, tls-server-name: fra", "token: a"))
+                        read(singleContextKubeconfig(
+                                        "server: https://10.0.0.1, tls-server-name: fra",
+                                        "token: a"))
                                 .credentials()
                                 .serverName())
                 .contains("fra");
@@ -94,7 +96,9 @@ class MemberKubeconfigTest {
                     nothing      | `tokn: secret`                                         |  has no credentials: it needs a token,
                     """)
     void rejectsInvalidOrUnsupportedUser(String description, String user, String message) {
-        String text = singleContextKubeconfig("server: https://10.0.0.1:6443", user.replace("%CRT%", CERTIFICATE));
+        String text =
+                singleContextKubeconfig(
+                        "server: https://10.0.0.1:6443", user.replace("%CRT%", CERTIFICATE));
         assertInvalid(
                 text,
                 "key kubeconfig: user \"me\"" + (message.startsWith(":") ? "" : " ") + message);
@@ -116,7 +120,8 @@ class MemberKubeconfigTest {
     void rejectsInvalidOrUnsupportedCluster(String description, String cluster, String message) {
 
         assertInvalid(
-                singleContextKubeconfig(cluster, "token: secret"), "key kubeconfig: cluster \"fra\": " + message);
+                singleContextKubeconfig(cluster, "token: secret"),
+                "key kubeconfig: cluster \"fra\": " + message);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -142,8 +147,7 @@ class MemberKubeconfigTest {
                     two documents     | {a: b} --- {token: secret}                                      | , line 1, column 18 is not YAML
                     a pod             | {kind: Pod, contexts: [%CTX%]}                                  | is not a kubeconfig: kind is Pod, not Config
                     """)
-    void locatesParseErrorsWithoutQuotingInput(
-            String description, String text, String message) {
+    void locatesParseErrorsWithoutQuotingInput(String description, String text, String message) {
         String context = "{name: fra, context: {cluster: fra, user: me}}";
         String separator = message.startsWith(",") || message.startsWith(":") ? "" : " ";
         assertInvalid(text.replace("%CTX%", context), "key kubeconfig" + separator + message);

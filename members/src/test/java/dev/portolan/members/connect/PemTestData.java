@@ -8,9 +8,7 @@ import java.util.Base64;
  * A certificate and private keys for tests that parse credentials without opening a TLS connection.
  */
 final class PemTestData {
-    /**
- * A self-signed certificate that is valid for 100 years. Its private key was discarded.
- */
+    /** A self-signed certificate that is valid for 100 years. Its private key was discarded. */
     static final String CERTIFICATE =
             """
             -----BEGIN CERTIFICATE-----
@@ -27,9 +25,7 @@ final class PemTestData {
 
     private PemTestData() {}
 
-    /**
- * Generates a private key in PKCS #8 PEM format.
- */
+    /** Generates a private key in PKCS #8 PEM format. */
     static String privateKey(String algorithm) {
         try {
             byte[] encoded =

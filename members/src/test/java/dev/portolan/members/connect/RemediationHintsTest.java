@@ -18,6 +18,8 @@ class RemediationHintsTest {
                     403 | is forbidden: exceeded quota                      | exceeded quota
                     """)
     void appendsKnownHintToServerMessage(int code, String message, String expectedSuffix) {
-        assertThat(RemediationHints.withHint(code, message)).startsWith(message).endsWith(expectedSuffix);
+        assertThat(RemediationHints.withHint(code, message))
+                .startsWith(message)
+                .endsWith(expectedSuffix);
     }
 }

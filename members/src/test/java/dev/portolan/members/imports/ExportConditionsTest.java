@@ -71,13 +71,17 @@ class ExportConditionsTest {
         assertThat(conditions(inMember("lon", true))).contains(conflict);
         assertThat(conditions(inMember("dublin", true)))
                 .contains(
-                        "Ready=False Failed: this export is excluded because an older export has a different type",
+                        "Ready=False Failed: this export is excluded because an older export has a"
+                                + " different type",
                         conflict);
     }
 
     @Test
     void reportsConflictingAndIgnoredLabels() {
-        fleet.withExportedMetadata("gold", "a").addExporter("lon", 1).withExportedMetadata("tin", "a").addExporter("dublin", 1);
+        fleet.withExportedMetadata("gold", "a")
+                .addExporter("lon", 1)
+                .withExportedMetadata("tin", "a")
+                .addExporter("dublin", 1);
         Document export =
                 EXPORT.edit(root ->
                         root.withObject("/spec/exportedLabels")
@@ -104,7 +108,9 @@ class ExportConditionsTest {
 
     @Test
     void trafficSettingConflictsHaveTheirOwnReasons() {
-        fleet.addExporter("lon", 1).withTrafficSettings("Local", "PreferClose", "IPv4", "IPv6").addExporter("dublin", 1);
+        fleet.addExporter("lon", 1)
+                .withTrafficSettings("Local", "PreferClose", "IPv4", "IPv6")
+                .addExporter("dublin", 1);
 
         assertThat(conditions(FEDERATION_WIDE).getLast())
                 .contains(

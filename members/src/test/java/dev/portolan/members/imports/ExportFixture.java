@@ -5,9 +5,9 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.service.TrafficSettings;
 import dev.portolan.model.workload.ServiceRef;
@@ -21,7 +21,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * A test fixture of member clusters that run the service {@code shop/web}, which has a federation-wide export.
+ * A test fixture of member clusters that run the service {@code shop/web}, which has a
+ * federation-wide export.
  */
 final class ExportFixture {
     static final ServiceRef WEB = new ServiceRef(Namespace.of("shop"), "web");
@@ -34,9 +35,10 @@ final class ExportFixture {
     private boolean hasGateways = true;
 
     /**
- * Adds a member, which is Ready unless {@code status} sets conditions.
- * @param spec additional spec fields, such as {@code 'podNetwork': 'blue'}
- */
+     * Adds a member, which is Ready unless {@code status} sets conditions.
+     *
+     * @param spec additional spec fields, such as {@code 'podNetwork': 'blue'}
+     */
     ExportFixture member(String name, String spec, String status) {
         String ready =
                 "'conditions': [{'type': 'Ready', 'status': 'True', 'reason': '', 'message': '',"
@@ -62,16 +64,12 @@ final class ExportFixture {
         return member(name, "", "");
     }
 
-    /**
- * Adds an exporter with the given number of ready pods, which listen on port 8080.
- */
+    /** Adds an exporter with the given number of ready pods, which listen on port 8080. */
     ExportFixture addExporter(String cluster, int pods) {
         return addExporter(cluster, pods, false, Optional.empty(), HTTP);
     }
 
-    /**
- * Sets the exported label and annotation values of the exporters that are added next.
- */
+    /** Sets the exported label and annotation values of the exporters that are added next. */
     ExportFixture withExportedMetadata(String label, String annotation) {
         metadata =
                 new ExportedMetadata(
@@ -133,9 +131,7 @@ final class ExportFixture {
         return this;
     }
 
-    /**
- * Omits the gateway of the exporters that are added next.
- */
+    /** Omits the gateway of the exporters that are added next. */
     ExportFixture withoutGateways() {
         hasGateways = false;
         return this;

@@ -337,8 +337,7 @@ class ImportPlannerTest {
         return plan(MCS, liveObjects);
     }
 
-    private Map<ResourceKey, Document> plan(
-            Set<String> apis, Map<ResourceKey, Document> objects) {
+    private Map<ResourceKey, Document> plan(Set<String> apis, Map<ResourceKey, Document> objects) {
         return planner.plan(
                 new ImportPlanner.Importer(
                         fleet.member(LON), Set.of(Namespace.of("shop")), apis, objects),
@@ -350,11 +349,11 @@ class ImportPlannerTest {
     @Test
     void nothingIsImportedIntoASystemNamespace() {
         Namespace system = Namespace.of("kube-system");
-        List<MergedExport> mergedExports = fleet.member("lon").addExporter("lon", 1).mergedExportsIn(system);
+        List<MergedExport> mergedExports =
+                fleet.member("lon").addExporter("lon", 1).mergedExportsIn(system);
         var importer = new ImportPlanner.Importer(fleet.member(LON), Set.of(system), MCS, Map.of());
         assertThat(mergedExports).hasSize(1);
-        assertThat(planner.plan(importer, mergedExports, fleet.members(), Instant.EPOCH))
-                .isEmpty();
+        assertThat(planner.plan(importer, mergedExports, fleet.members(), Instant.EPOCH)).isEmpty();
     }
 
     private Document find(ResourceType type, String name) {

@@ -10,7 +10,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.Map;
 
 /**
- * Tests which of the exporters {@code dublin} and {@code tokyo} receive the traffic of the importer {@code lon}. An exporter is fine, silent (not Ready), serving (not Ready but Serving), drained, unreached (by lon's agent), or without ready endpoints.
+ * Tests which of the exporters {@code dublin} and {@code tokyo} receive the traffic of the importer
+ * {@code lon}. An exporter is fine, silent (not Ready), serving (not Ready but Serving), drained,
+ * unreached (by lon's agent), or without ready endpoints.
  */
 class ImportRoutesTest {
     private static final String NOT_READY =
@@ -55,7 +57,8 @@ class ImportRoutesTest {
                                 fleet.mergedExports().getFirst().exporters(),
                                 fleet.members()))
                 .extracting(ClusterName::value)
-                .containsExactlyInAnyOrder(expected.isEmpty() ? new String[0] : expected.split(" "));
+                .containsExactlyInAnyOrder(
+                        expected.isEmpty() ? new String[0] : expected.split(" "));
     }
 
     private static void addExporter(ExportFixture fleet, String name, String state) {

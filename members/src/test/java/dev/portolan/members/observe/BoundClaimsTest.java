@@ -37,7 +37,8 @@ class BoundClaimsTest {
 
     @Test
     void namespaceWithTooManyClaimsDoesNotDisplaceOthers() {
-        var flood = IntStream.range(0, 1_500).mapToObj(i -> boundClaim("flood", "c".repeat(200) + i));
+        var flood =
+                IntStream.range(0, 1_500).mapToObj(i -> boundClaim("flood", "c".repeat(200) + i));
         assertThat(BoundClaims.byNamespace(Stream.concat(flood, Stream.of(pages)).toList()))
                 .isEqualTo(Map.of("flood", List.of("*"), "shop", List.of("pages")));
     }

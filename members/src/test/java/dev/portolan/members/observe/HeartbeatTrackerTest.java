@@ -46,7 +46,8 @@ class HeartbeatTrackerTest {
     }
 
     private AgentHealth readLease(int second, int renewedSecond) {
-        tracker.recordLease(Optional.of(Instant.ofEpochSecond(renewedSecond)), Instant.ofEpochSecond(second));
+        tracker.recordLease(
+                Optional.of(Instant.ofEpochSecond(renewedSecond)), Instant.ofEpochSecond(second));
         return tracker.health();
     }
 }

@@ -213,7 +213,8 @@ class InventoryCollectorTest {
                         CachedFields.reduce(ResourceType.PODS, pod, new FederationUid("ours"))
                                 .orElseThrow());
 
-        assertThat(validInventory().foreign().toResourceList()).isEqualTo(Map.of("cpu", "1", "pods", "2"));
+        assertThat(validInventory().foreign().toResourceList())
+                .isEqualTo(Map.of("cpu", "1", "pods", "2"));
     }
 
     private void editNode(String node, Consumer<ObjectNode> change) {

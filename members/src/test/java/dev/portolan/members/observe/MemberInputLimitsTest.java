@@ -45,8 +45,8 @@ class MemberInputLimitsTest {
     private static final FederationUid FEDERATION = new FederationUid("ours");
 
     /**
- * A large controller-owned object, which has inherited the federation label from its template.
- */
+     * A large controller-owned object, which has inherited the federation label from its template.
+     */
     private static final Document LARGE_OBJECT =
             Document.parse(
                     """
@@ -62,7 +62,8 @@ class MemberInputLimitsTest {
     @Test
     void thirtyThousandPodsOfAnySizeFitANamespaceAtTheDefaultHeap() {
         var budget = new InformerCacheBudget(240 << 20, new FleetCacheUsage());
-        Document cached = CachedFields.reduce(ResourceType.PODS, LARGE_OBJECT, FEDERATION).orElseThrow();
+        Document cached =
+                CachedFields.reduce(ResourceType.PODS, LARGE_OBJECT, FEDERATION).orElseThrow();
 
         assertThat(
                         IntStream.range(0, 30_000)
@@ -75,7 +76,8 @@ class MemberInputLimitsTest {
 
     @Test
     void cachesOnlyPropagatedObjectsInFull() {
-        Document copy = LARGE_OBJECT.edit(root -> root.withObject("/metadata").remove("ownerReferences"));
+        Document copy =
+                LARGE_OBJECT.edit(root -> root.withObject("/metadata").remove("ownerReferences"));
 
         for (ResourceType type :
                 List.of(ResourceType.REPLICA_SETS, ResourceType.JOBS, ResourceType.VOLUME_CLAIMS)) {
@@ -119,7 +121,9 @@ class MemberInputLimitsTest {
         var noisy = Namespace.of("noisy");
         var pod = new GenericKubernetesResource();
         List<InformerCacheBudget> budgets =
-                Stream.generate(() -> new InformerCacheBudget(maxBytes, fleetUsage)).limit(20).toList();
+                Stream.generate(() -> new InformerCacheBudget(maxBytes, fleetUsage))
+                        .limit(20)
+                        .toList();
         List<InformerStore> members =
                 budgets.stream()
                         .map(budget ->

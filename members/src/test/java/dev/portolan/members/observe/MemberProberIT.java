@@ -29,7 +29,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * Tests health probes against a stub server, with failures that a real API server cannot be made to produce.
+ * Tests health probes against a stub server, with failures that a real API server cannot be made to
+ * produce.
  */
 class MemberProberIT {
     private static final ClusterName FRA = new ClusterName("fra");
@@ -52,8 +53,8 @@ class MemberProberIT {
                     404 | default backend                       | InvalidResponse    | backend
                     0   | nothing                               | Unreachable        | fra
                     """)
-    void failureMessageHasServerErrorAndRemedy(int code, String body, String reason, String expectedText)
-            throws Exception {
+    void failureMessageHasServerErrorAndRemedy(
+            int code, String body, String reason, String expectedText) throws Exception {
         assertThat(probeUntil(_ -> new Reply(code, body), reason).message())
                 .contains(expectedText)
                 .containsPattern("; (check|run|grant|lower) ");
@@ -77,7 +78,9 @@ class MemberProberIT {
                         "/apis/autoscaling/v2/horizontalpodautoscalers",
                         new Reply(500, failure));
         assertThat(
-                        probeUntil(path -> replies.getOrDefault(path, emptyCluster(path)), "ApiFailing")
+                        probeUntil(
+                                        path -> replies.getOrDefault(path, emptyCluster(path)),
+                                        "ApiFailing")
                                 .message())
                 .contains("list horizontalpodautoscalers.autoscaling: busy");
     }

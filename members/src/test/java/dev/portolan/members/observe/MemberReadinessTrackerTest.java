@@ -18,9 +18,11 @@ import java.util.Optional;
 class MemberReadinessTrackerTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final MembersOptions OPTIONS =
-            MembersOptions.DEFAULTS.withFailureDetection(Duration.ofSeconds(30), Duration.ofSeconds(10));
+            MembersOptions.DEFAULTS.withFailureDetection(
+                    Duration.ofSeconds(30), Duration.ofSeconds(10));
 
-    private MemberReadinessTracker tracker = new MemberReadinessTracker(OPTIONS, Optional.empty(), START);
+    private MemberReadinessTracker tracker =
+            new MemberReadinessTracker(OPTIONS, Optional.empty(), START);
 
     @Test
     void firstReadinessNeedsNoRecoveryPeriod() {

@@ -30,12 +30,15 @@ class MemberSnapshotTest {
                     a slice the member derived    | endpointslices | false | {'labels':{'portolan.dev/federation':'the-federation'}}
                     a slice that we derived       | endpointslices | true  | {'labels':{'portolan.dev/federation':'the-federation','portolan.dev/derived':'import'}}
                     """)
-    void identifiesManagedObjects(String description, String plural, boolean managed, String metadata) {
+    void identifiesManagedObjects(
+            String description, String plural, boolean managed, String metadata) {
         ResourceType type =
                 plural.equals("services") ? ResourceType.SERVICES : ResourceType.ENDPOINT_SLICES;
         ResourceKey key = new ResourceKey(type, Namespace.of("shop"), "x");
         Document object = json("{'metadata': " + metadata + "}");
         var snapshot = new MemberSnapshot(Map.of(type, Map.of(key, object)), true);
-        assertThat(snapshot.managedObjects(FEDERATION).containsKey(key)).as(description).isEqualTo(managed);
+        assertThat(snapshot.managedObjects(FEDERATION).containsKey(key))
+                .as(description)
+                .isEqualTo(managed);
     }
 }

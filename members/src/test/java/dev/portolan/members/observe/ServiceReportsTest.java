@@ -13,9 +13,9 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.workload.ServiceRef;
 
@@ -94,7 +94,8 @@ class ServiceReportsTest {
     @CsvSource({"'fra, lon', '', true", "lon, '', false", "'', true, true", "'', fra, true"})
     void aServiceIsDrainedByTheFederationOrByTheMember(
             String federationAnnotation, String memberAnnotation, boolean drained) {
-        exports.put(WEB, ExportSettings.of(annotated("portolan.dev/drained", federationAnnotation)));
+        exports.put(
+                WEB, ExportSettings.of(annotated("portolan.dev/drained", federationAnnotation)));
         putService("web", "'clusterIP': '10.0.0.1'", "");
         put(ResourceType.SERVICE_EXPORTS, annotated("portolan.dev/drained", memberAnnotation));
         assertThat(reports().get(WEB).spec().drained()).isEqualTo(drained);

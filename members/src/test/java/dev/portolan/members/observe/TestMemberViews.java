@@ -17,22 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Factories of {@link MemberView}s for tests.
- */
+/** Factories of {@link MemberView}s for tests. */
 public final class TestMemberViews {
     private TestMemberViews() {}
 
-    /**
- * Returns a Ready member without objects or inventory.
- */
+    /** Returns a Ready member without objects or inventory. */
     public static MemberView ready(ClusterName member) {
         return observed(member, Map.of(), Map.of());
     }
 
-    /**
- * Returns a Ready member that runs a workload with all replicas ready.
- */
+    /** Returns a Ready member that runs a workload with all replicas ready. */
     public static MemberView running(ClusterName member, ResourceKey workload, int replicas) {
         var report =
                 new WorkloadReport(
@@ -52,9 +46,7 @@ public final class TestMemberViews {
         return observed(member, Map.of(workload, report), Map.of());
     }
 
-    /**
- * Returns a Ready member that has the given propagated object.
- */
+    /** Returns a Ready member that has the given propagated object. */
     public static MemberView withObject(ClusterName member, ResourceKey key, Document copy) {
         var report = WorkloadReport.of(key, copy, ResourceVector.ZERO, 0, Optional.empty());
         return withSyncedType(member, key)
@@ -66,9 +58,7 @@ public final class TestMemberViews {
                         Map.of());
     }
 
-    /**
- * Returns a Ready member whose informer cache for the key's type is synced and empty.
- */
+    /** Returns a Ready member whose informer cache for the key's type is synced and empty. */
     public static MemberView withSyncedType(ClusterName member, ResourceKey key) {
         return ready(member)
                 .withFacts(
@@ -76,20 +66,18 @@ public final class TestMemberViews {
                                 Set.of(key.type()), Map.of(), Map.of(), Map.of(), Map.of()));
     }
 
-    /**
- * Returns a Ready member that refuses all pods of a workload beyond {@code accepted}.
- */
+    /** Returns a Ready member that refuses all pods of a workload beyond {@code accepted}. */
     public static MemberView refusing(
             ClusterName member, ResourceKey workload, int accepted, String message) {
         WorkloadReport report =
                 WorkloadReport.ofOrphanedPods(ResourceVector.ZERO, accepted)
-                        .withRefusalAndReadyLimit(Optional.of(new WorkloadReport.Refused(accepted, true, message)), 0);
+                        .withRefusalAndReadyLimit(
+                                Optional.of(new WorkloadReport.Refused(accepted, true, message)),
+                                0);
         return observed(member, Map.of(workload, report), Map.of());
     }
 
-    /**
- * Returns a Ready member that has the given service.
- */
+    /** Returns a Ready member that has the given service. */
     public static MemberView withService(ClusterName member, MemberService service) {
         ServiceRef ref = new ServiceRef(service.namespace(), service.spec().service());
         return observed(member, Map.of(), Map.of(ref, service));
@@ -103,25 +91,19 @@ public final class TestMemberViews {
         return view.withFacts(facts);
     }
 
-    /**
- * Returns the view as not Ready with the reason {@code Unreachable}.
- */
+    /** Returns the view as not Ready with the reason {@code Unreachable}. */
     public static MemberView unreachable(MemberView view) {
         return notReady(view, "Unreachable", "no answer for 30 s");
     }
 
-    /**
- * Returns the view after a probe with the given result.
- */
+    /** Returns the view after a probe with the given result. */
     public static MemberView probed(MemberView view, boolean ready, ProbeLiveness liveness) {
         return view.withHealth(
                 MemberView.Health.of(ready, "Probed", "probed", liveness)
                         .withAgent(view.health().agent()));
     }
 
-    /**
- * Returns the view with the given reason for {@code AgentReady}.
- */
+    /** Returns the view with the given reason for {@code AgentReady}. */
     public static MemberView withAgent(MemberView view, AgentHealth.Reason reason) {
         return view.withHealth(view.health().withAgent(new AgentHealth(reason, Optional.empty())));
     }
@@ -130,9 +112,7 @@ public final class TestMemberViews {
         return view.withHealth(MemberView.Health.of(false, reason, message, ProbeLiveness.NONE));
     }
 
-    /**
- * Returns the view with a failed or deferred write of the given object.
- */
+    /** Returns the view with a failed or deferred write of the given object. */
     public static MemberView withProblem(MemberView view, ResourceKey key, String message) {
         return view.withProblems(Map.of(key, message));
     }
@@ -143,7 +123,8 @@ public final class TestMemberViews {
             Map<ServiceRef, MemberService> services) {
         return MemberView.unknown(member)
                 .withHealth(
-                        MemberView.Health.of(true, "MemberAnswers", "answers", ProbeLiveness.ANSWERING)
+                        MemberView.Health.of(
+                                        true, "MemberAnswers", "answers", ProbeLiveness.ANSWERING)
                                 .withAgent(
                                         new AgentHealth(
                                                 AgentHealth.Reason.HeartbeatFresh,

@@ -16,7 +16,8 @@ class RegistrationRuleTest {
             new SecretData(
                     SecretData.create(
                             JoinToken.SECRET, new JoinToken("secret").controlSecretValues(EXPIRY)));
-    private static final SecretData USED = acceptedSecret(registerWithToken(ISSUED, "secret", "key", NOW));
+    private static final SecretData USED =
+            acceptedSecret(registerWithToken(ISSUED, "secret", "key", NOW));
 
     @Test
     void aTokenPinsTheAgentsKeyAndStoresTheMembersCredentials() {
@@ -32,7 +33,9 @@ class RegistrationRuleTest {
                 .isEqualTo(new RegistrationRule.Denied(RegistrationRule.INVALID_CREDENTIALS));
         assertThat(registerWithToken(ISSUED, "", "key", NOW))
                 .isEqualTo(new RegistrationRule.Denied(RegistrationRule.INVALID_CREDENTIALS));
-        assertThat(registerWithToken(ISSUED, "secret", "key", EXPIRY)).asString().contains("expired");
+        assertThat(registerWithToken(ISSUED, "secret", "key", EXPIRY))
+                .asString()
+                .contains("expired");
         assertThat(registerWithToken(USED, "secret", "other", NOW))
                 .asString()
                 .contains("used by another agent");
@@ -57,7 +60,11 @@ class RegistrationRuleTest {
     void aNewAgentRevokesTheOldOne() {
         var reissued = new SecretData(USED.with(new JoinToken("next").controlSecretValues(EXPIRY)));
 
-        assertThat(renew(acceptedSecret(registerWithToken(reissued, "next", "new", NOW)), "key", "key"))
+        assertThat(
+                        renew(
+                                acceptedSecret(registerWithToken(reissued, "next", "new", NOW)),
+                                "key",
+                                "key"))
                 .isInstanceOf(RegistrationRule.Denied.class);
     }
 

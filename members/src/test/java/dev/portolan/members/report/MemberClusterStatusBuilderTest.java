@@ -10,10 +10,10 @@ import dev.portolan.members.apply.MemberFacts;
 import dev.portolan.members.observe.AgentHealth;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.TestMemberViews;
-import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -58,13 +58,17 @@ class MemberClusterStatusBuilderTest {
         Document lost =
                 next(
                                 NEW_MEMBER,
-                                TestMemberViews.withAgentReport(fra, new AgentReport(List.of(), List.of(lon))),
+                                TestMemberViews.withAgentReport(
+                                        fra, new AgentReport(List.of(), List.of(lon))),
                                 Instant.EPOCH)
                         .orElseThrow();
         assertThat(MemberCluster.read(lost).status().unreachable()).containsExactly(lon);
         assertThat(next(lost, fra, Instant.EPOCH)).as("no new agent report").isEmpty();
         Document stopped =
-                next(lost, TestMemberViews.withAgent(fra, AgentHealth.Reason.HeartbeatLost), Instant.EPOCH)
+                next(
+                                lost,
+                                TestMemberViews.withAgent(fra, AgentHealth.Reason.HeartbeatLost),
+                                Instant.EPOCH)
                         .orElseThrow();
         assertThat(MemberCluster.read(stopped).status().unreachable())
                 .as("the agent has stopped")
@@ -82,7 +86,9 @@ class MemberClusterStatusBuilderTest {
     @Test
     void aTypeStaysListedUntilAReadyMemberShowsNoCopy() {
         ResourceKey ingress = ResourceKey.of(ResourceType.INGRESSES, "front");
-        Document stored = next(NEW_MEMBER, TestMemberViews.ready(FRA), Instant.EPOCH, ingress.type()).orElseThrow();
+        Document stored =
+                next(NEW_MEMBER, TestMemberViews.ready(FRA), Instant.EPOCH, ingress.type())
+                        .orElseThrow();
         for (MemberView view :
                 List.of(
                         TestMemberViews.ready(FRA),
@@ -90,7 +96,8 @@ class MemberClusterStatusBuilderTest {
                         TestMemberViews.withObject(FRA, ingress, Document.empty()))) {
             assertThat(AppliedTypes.read(status(stored, view))).containsExactly(ingress.type());
         }
-        assertThat(status(stored, TestMemberViews.withSyncedType(FRA, ingress)).appliedTypes()).isEmpty();
+        assertThat(status(stored, TestMemberViews.withSyncedType(FRA, ingress)).appliedTypes())
+                .isEmpty();
     }
 
     @Test
@@ -100,13 +107,16 @@ class MemberClusterStatusBuilderTest {
                 new MemberFacts(
                         Set.of(ResourceType.VOLUME_CLAIMS), Map.of(), Map.of(), Map.of(), claims);
         MemberView withClaim = TestMemberViews.withFacts(TestMemberViews.ready(FRA), facts);
-        MemberView withoutClaim = TestMemberViews.withSyncedType(FRA, ResourceKey.of(ResourceType.VOLUME_CLAIMS, "pages"));
+        MemberView withoutClaim =
+                TestMemberViews.withSyncedType(
+                        FRA, ResourceKey.of(ResourceType.VOLUME_CLAIMS, "pages"));
         Document stored = next(NEW_MEMBER, withClaim, Instant.EPOCH).orElseThrow();
         assertThat(next(stored, withClaim, Instant.EPOCH)).isEmpty();
         assertThat(status(stored, TestMemberViews.ready(FRA)).volumeClaims())
                 .as("before a new leader's first list")
                 .isEqualTo(claims);
-        assertThat(status(stored, TestMemberViews.unreachable(withoutClaim)).volumeClaims()).isEqualTo(claims);
+        assertThat(status(stored, TestMemberViews.unreachable(withoutClaim)).volumeClaims())
+                .isEqualTo(claims);
         assertThat(status(stored, withoutClaim).volumeClaims()).isEmpty();
     }
 
@@ -114,7 +124,8 @@ class MemberClusterStatusBuilderTest {
     void anAdoptingMemberReportsThatItHasNothingToAdopt() {
         Document adopting =
                 NEW_MEMBER.edit(root ->
-                        root.withObject("/metadata/annotations").put(WorkloadAdoption.ANNOTATION, "true"));
+                        root.withObject("/metadata/annotations")
+                                .put(WorkloadAdoption.ANNOTATION, "true"));
         assertThat(status(adopting, TestMemberViews.ready(FRA)).adoptable()).contains(Map.of());
         assertThat(status(NEW_MEMBER, TestMemberViews.ready(FRA)).adoptable()).isEmpty();
     }

@@ -11,8 +11,8 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
-import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.ServiceEndpoint;
 
 import org.junit.jupiter.api.Test;
 
@@ -27,13 +27,20 @@ class MemberServiceDiffTest {
 
     @Test
     void createsThenUpdatesThenRemoves() {
-        Write created = singleWrite(writes(List.of(), TestMemberViews.withService(FRA, service("10.0.0.1"))));
+        Write created =
+                singleWrite(
+                        writes(List.of(), TestMemberViews.withService(FRA, service("10.0.0.1"))));
         Document content = ((Write.Create) created).content();
         assertThat(content.name()).isEqualTo("web.fra");
         assertThat(content.uid()).isNotEmpty();
         StoredObject stored = MemberTestManifests.stored(ResourceType.MEMBER_SERVICES, content, 3);
-        assertThat(writes(List.of(stored), TestMemberViews.withService(FRA, service("10.0.0.1")))).isEmpty();
-        assertThat(singleWrite(writes(List.of(stored), TestMemberViews.withService(FRA, service("10.0.0.2")))))
+        assertThat(writes(List.of(stored), TestMemberViews.withService(FRA, service("10.0.0.1"))))
+                .isEmpty();
+        assertThat(
+                        singleWrite(
+                                writes(
+                                        List.of(stored),
+                                        TestMemberViews.withService(FRA, service("10.0.0.2")))))
                 .isInstanceOf(Write.Update.class);
         assertThat(singleWrite(writes(List.of(stored), TestMemberViews.ready(FRA))))
                 .isInstanceOf(Write.Delete.class);
@@ -52,7 +59,8 @@ class MemberServiceDiffTest {
                                         singleWrite(
                                                 writes(
                                                         List.of(broken),
-                                                        TestMemberViews.withService(FRA, service("10.0.0.1")))))
+                                                        TestMemberViews.withService(
+                                                                FRA, service("10.0.0.1")))))
                                 .content()
                                 .text("spec", "service"))
                 .isEqualTo("web");
@@ -71,9 +79,12 @@ class MemberServiceDiffTest {
                                 Set.of(FRA),
                                 new ServiceReportBudget(1 << 20),
                                 Instant.EPOCH.plusSeconds(60)));
-        assertThat(servingSince(stored(moved))).as("the service never stopped serving").contains(Instant.EPOCH);
+        assertThat(servingSince(stored(moved)))
+                .as("the service never stopped serving")
+                .contains(Instant.EPOCH);
 
-        Write stopped = singleWrite(writes(List.of(stored), TestMemberViews.withService(FRA, service(""))));
+        Write stopped =
+                singleWrite(writes(List.of(stored), TestMemberViews.withService(FRA, service(""))));
         assertThat(servingSince(stored(stopped))).isEmpty();
         Write resumed =
                 singleWrite(
@@ -91,7 +102,9 @@ class MemberServiceDiffTest {
         var full = new ServiceReportBudget(0);
         var views = Map.of(FRA, TestMemberViews.withService(FRA, service("10.0.0.2")));
 
-        assertThat(MemberServiceDiff.writes(List.of(stored()), views, Set.of(FRA), full, Instant.EPOCH))
+        assertThat(
+                        MemberServiceDiff.writes(
+                                List.of(stored()), views, Set.of(FRA), full, Instant.EPOCH))
                 .hasSize(1);
         assertThat(MemberServiceDiff.writes(List.of(), views, Set.of(FRA), full, Instant.EPOCH))
                 .isEmpty();
@@ -99,7 +112,8 @@ class MemberServiceDiffTest {
     }
 
     private static StoredObject stored(Write write) {
-        return MemberTestManifests.stored(ResourceType.MEMBER_SERVICES, ((Write.Update) write).content(), 4);
+        return MemberTestManifests.stored(
+                ResourceType.MEMBER_SERVICES, ((Write.Update) write).content(), 4);
     }
 
     private static Optional<Instant> servingSince(StoredObject stored) {
@@ -133,8 +147,11 @@ class MemberServiceDiffTest {
     }
 
     private static StoredObject stored() {
-        Write created = singleWrite(writes(List.of(), TestMemberViews.withService(FRA, service("10.0.0.1"))));
-        return MemberTestManifests.stored(ResourceType.MEMBER_SERVICES, ((Write.Create) created).content(), 3);
+        Write created =
+                singleWrite(
+                        writes(List.of(), TestMemberViews.withService(FRA, service("10.0.0.1"))));
+        return MemberTestManifests.stored(
+                ResourceType.MEMBER_SERVICES, ((Write.Create) created).content(), 3);
     }
 
     private static List<Write> writes(List<StoredObject> stored, MemberView view) {
@@ -152,8 +169,8 @@ class MemberServiceDiffTest {
     }
 
     /**
- * @param address the address of the only endpoint; empty for no endpoints
- */
+     * @param address the address of the only endpoint; empty for no endpoints
+     */
     private static MemberService service(String address) {
         return new MemberService(
                 Namespace.of("shop"),

@@ -78,10 +78,14 @@ class PlacementStatusBuilderTest {
 
     @Test
     void conditionsNameFailingClusterAndCause() {
-        views.put(FRA, TestMemberViews.withProblem(TestMemberViews.ready(FRA), SETTINGS, "exists and is not managed"));
+        views.put(
+                FRA,
+                TestMemberViews.withProblem(
+                        TestMemberViews.ready(FRA), SETTINGS, "exists and is not managed"));
         Placement placement = updateStatus();
         assertThat(condition(placement, Placement.APPLIED).message())
-                .isEqualTo("not yet applied to: fra (configmaps settings: exists and is not managed)");
+                .isEqualTo(
+                        "not yet applied to: fra (configmaps settings: exists and is not managed)");
         assertThat(condition(placement, Placement.HEALTHY).message())
                 .isEqualTo("0 of 2 replicas are ready");
     }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.observe.AgentHealth;
-import dev.portolan.members.observe.ProbeLiveness;
 import dev.portolan.members.observe.MemberView;
+import dev.portolan.members.observe.ProbeLiveness;
 import dev.portolan.members.observe.TestMemberViews;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
@@ -57,7 +57,9 @@ class ServingRuleTest {
 
     @Test
     void ignoresReportOfStoppedAgent() {
-        report(TestMemberViews.withAgent(peerReporting(List.of()), AgentHealth.Reason.HeartbeatLost));
+        report(
+                TestMemberViews.withAgent(
+                        peerReporting(List.of()), AgentHealth.Reason.HeartbeatLost));
         probe(FRA, false, ProbeLiveness.NONE);
         assertThat(servingReason()).isEqualTo("MemberLost");
     }

@@ -202,7 +202,8 @@ class TemplateStatusAggregatorTest {
     private Optional<Document> next() {
         now = now.plusSeconds(60);
         return TemplateStatusAggregator.next(
-                new StatusAggregationInput(new DesiredObject(template, 2, shares), views, allUpToDate, now));
+                new StatusAggregationInput(
+                        new DesiredObject(template, 2, shares), views, allUpToDate, now));
     }
 
     private JsonNode status() {

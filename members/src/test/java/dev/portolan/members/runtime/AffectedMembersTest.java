@@ -1,9 +1,8 @@
 package dev.portolan.members.runtime;
 
-import dev.portolan.members.MemberTestManifests;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.members.MemberTestManifests;
 import dev.portolan.members.apply.DesiredObject;
 import dev.portolan.members.apply.DesiredState;
 import dev.portolan.members.report.FederationSnapshot;
@@ -44,7 +43,9 @@ class AffectedMembersTest {
     void inventoryChangeWakesOnlyItsMember() {
         assertThat(
                         wokenBy(() ->
-                                putMember("c", SPEC + ", 'status': {'kubernetesVersion': 'v1.34.1'}")))
+                                putMember(
+                                        "c",
+                                        SPEC + ", 'status': {'kubernetesVersion': 'v1.34.1'}")))
                 .containsOnly("c");
     }
 
@@ -68,7 +69,8 @@ class AffectedMembersTest {
     }
 
     private void putMember(String name, String fields) {
-        Document content = MemberTestManifests.json("{'metadata': {'name': '" + name + "'}, " + fields + "}");
+        Document content =
+                MemberTestManifests.json("{'metadata': {'name': '" + name + "'}, " + fields + "}");
         MemberCluster member = MemberCluster.read(content);
         var stored =
                 new StoredObject(
@@ -79,7 +81,8 @@ class AffectedMembersTest {
     private FederationSnapshot snapshot() {
         var key = new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
         var template = new StoredObject(key, Revision.ZERO, Revision.ZERO, Document.empty());
-        var desiredState = new DesiredState(Map.of(key, new DesiredObject(template, 1, shares)), _ -> true);
+        var desiredState =
+                new DesiredState(Map.of(key, new DesiredObject(template, 1, shares)), _ -> true);
         return new FederationSnapshot(
                 new TreeMap<>(members),
                 Map.of(),

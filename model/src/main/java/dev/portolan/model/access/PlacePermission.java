@@ -23,8 +23,8 @@ public record PlacePermission(boolean everywhere, Set<String> clusters, String d
     public static final PlacePermission EVERYWHERE = new PlacePermission(true, Set.of(), "");
 
     /**
- * The permission to use the members' system namespaces. Only a ClusterRoleBinding can grant it.
- */
+     * The permission to use the members' system namespaces. Only a ClusterRoleBinding can grant it.
+     */
     public static final AccessRequest.Resource IN_SYSTEM_NAMESPACES =
             new AccessRequest.Resource(
                     VERB, ResourceType.PORTOLAN_GROUP, "memberclusters/system", Namespace.NONE, "");

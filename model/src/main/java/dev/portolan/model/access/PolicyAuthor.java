@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The user with whose RBAC permissions a placement policy acts (decision record 0012). Only the API server writes it, to {@code status.author}.
+ * The user with whose RBAC permissions a placement policy acts (decision record 0012). Only the API
+ * server writes it, to {@code status.author}.
+ *
  * @param groups the user's groups at the time of the write
  */
 public record PolicyAuthor(String user, List<String> groups) implements UserInfo {
-    /**
- * The name of the field in a policy's status that holds the author.
- */
+    /** The name of the field in a policy's status that holds the author. */
     public static final String FIELD = "author";
 
     /** A new value of this annotation makes the caller the author, without a change of the spec. */

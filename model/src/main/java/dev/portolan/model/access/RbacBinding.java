@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A Kubernetes RoleBinding or ClusterRoleBinding, which grants a role to subjects.
- */
+/** A Kubernetes RoleBinding or ClusterRoleBinding, which grants a role to subjects. */
 public record RbacBinding(List<Subject> subjects, RoleRef roleRef) {
     public RbacBinding {
         if (roleRef == null) {
@@ -32,9 +30,7 @@ public record RbacBinding(List<Subject> subjects, RoleRef roleRef) {
         }
     }
 
-    /**
- * A reference to the granted role. The kind is {@code Role} or {@code ClusterRole}.
- */
+    /** A reference to the granted role. The kind is {@code Role} or {@code ClusterRole}. */
     public record RoleRef(String kind, String name) {
         public RoleRef {
             requireKindAndName(kind, name);
@@ -70,7 +66,11 @@ public record RbacBinding(List<Subject> subjects, RoleRef roleRef) {
 
         @Override
         public String toString() {
-            return kind + " \"" + namespace.map(subjectNamespace -> subjectNamespace + "/").orElse("") + name + "\"";
+            return kind
+                    + " \""
+                    + namespace.map(subjectNamespace -> subjectNamespace + "/").orElse("")
+                    + name
+                    + "\"";
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /**
  * A Kubernetes Role or ClusterRole.
+ *
  * @param aggregationRule selects other ClusterRoles whose rules this ClusterRole includes
  */
 public record RbacRole(List<RbacRule> rules, Optional<AggregationRule> aggregationRule) {
@@ -21,9 +22,7 @@ public record RbacRole(List<RbacRule> rules, Optional<AggregationRule> aggregati
         return object.decodeCached(RbacRole.class, role -> role.read(RbacRole.class));
     }
 
-    /**
- * Selects the ClusterRoles whose labels match any of the selectors.
- */
+    /** Selects the ClusterRoles whose labels match any of the selectors. */
     public record AggregationRule(List<LabelSelector> clusterRoleSelectors) {
         public AggregationRule {
             clusterRoleSelectors = Json.listOrEmpty(clusterRoleSelectors);

@@ -9,8 +9,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One rule of a Role or ClusterRole (Kubernetes' {@code PolicyRule}). It allows every combination of the entries in its lists, and {@code *} is a wildcard.
- * @param resources plural names; {@code pods/log} is a subresource, and {@code *}{@code /scale} is that subresource of every resource
+ * One rule of a Role or ClusterRole (Kubernetes' {@code PolicyRule}). It allows every combination
+ * of the entries in its lists, and {@code *} is a wildcard.
+ *
+ * @param resources plural names; {@code pods/log} is a subresource, and {@code *}{@code /scale} is
+ *     that subresource of every resource
  * @param resourceNames the objects to which the rule is restricted; empty for all
  * @param nonResourceUrls URL paths; a trailing {@code *} matches any suffix
  */
@@ -43,13 +46,12 @@ public record RbacRule(
                                             || (!target.name().isEmpty()
                                                     && resourceNames.contains(target.name())));
                     case AccessRequest.NonResource(String verb, String path) ->
-                            nonResourceUrls.stream().anyMatch(pattern -> matchesPath(pattern, path));
+                            nonResourceUrls.stream()
+                                    .anyMatch(pattern -> matchesPath(pattern, path));
                 };
     }
 
-    /**
- * Expands the rule into one request for each combination that it allows.
- */
+    /** Expands the rule into one request for each combination that it allows. */
     public Stream<AccessRequest> allowedRequests(Namespace namespace) {
         List<String> names = resourceNames.isEmpty() ? List.of("") : resourceNames;
         return verbs.stream()
@@ -71,11 +73,10 @@ public record RbacRule(
                                                                                         name))))));
     }
 
-    /**
- * Returns true if the rule allows the request on at least one object, whatever its name.
- */
+    /** Returns true if the rule allows the request on at least one object, whatever its name. */
     boolean allowsSomeName(AccessRequest.Resource request) {
-        return allows(resourceNames.isEmpty() ? request : request.withName(resourceNames.getFirst()));
+        return allows(
+                resourceNames.isEmpty() ? request : request.withName(resourceNames.getFirst()));
     }
 
     private boolean includesResource(String resource) {

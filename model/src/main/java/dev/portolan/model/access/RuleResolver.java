@@ -30,10 +30,12 @@ public final class RuleResolver {
     private final BiConsumer<Document, DocumentException> onUnreadable;
 
     /**
- * Creates a resolver over stored roles and bindings.
- * @param lister returns the objects of a type in a namespace
- * @param onUnreadable receives each binding that grants nothing because it or its role is malformed
- */
+     * Creates a resolver over stored roles and bindings.
+     *
+     * @param lister returns the objects of a type in a namespace
+     * @param onUnreadable receives each binding that grants nothing because it or its role is
+     *     malformed
+     */
     public RuleResolver(
             BiFunction<ResourceType, Namespace, List<Document>> lister,
             Function<ResourceKey, Optional<Document>> getter,
@@ -44,16 +46,18 @@ public final class RuleResolver {
     }
 
     /**
- * A rule that a user holds.
- * @param source a description of the binding that grants it
- */
+     * A rule that a user holds.
+     *
+     * @param source a description of the binding that grants it
+     */
     public record Grant(RbacRule rule, String source) {}
 
     /** Returns the rules in a namespace, or at the cluster scope for {@link Namespace#NONE}. */
     public Stream<Grant> grants(UserInfo user, Namespace namespace) {
         if (user.inAdministratorsGroup()) {
             return Stream.of(
-                    new Grant(RbacRule.EVERYTHING, "the group \"" + UserInfo.ADMINISTRATORS + "\""));
+                    new Grant(
+                            RbacRule.EVERYTHING, "the group \"" + UserInfo.ADMINISTRATORS + "\""));
         }
         List<Document> bindings =
                 new ArrayList<>(lister.apply(ResourceType.CLUSTER_ROLE_BINDINGS, Namespace.NONE));
@@ -110,7 +114,9 @@ public final class RuleResolver {
             RbacBinding binding = RbacBinding.read(object);
             Namespace namespace = object.namespace();
             Optional<RbacBinding.Subject> subject =
-                    binding.subjects().stream().filter(candidate -> candidate.matches(user, namespace)).findFirst();
+                    binding.subjects().stream()
+                            .filter(candidate -> candidate.matches(user, namespace))
+                            .findFirst();
             if (subject.isEmpty() || !seenRoles.add(binding.roleRef().key(namespace))) {
                 return Stream.of();
             }

@@ -1,9 +1,12 @@
 package dev.portolan.model.cluster;
 
 /**
- * The status that the Portolan agent in a member cluster reports ({@code MemberCluster.status.agent}).
+ * The status that the Portolan agent in a member cluster reports ({@code
+ * MemberCluster.status.agent}).
+ *
  * @param probe the address at which the agent answers other members' latency probes
- * @param dnsError the reason why {@code clusterset.local} does not resolve in the agent's pod; empty if it resolves
+ * @param dnsError the reason why {@code clusterset.local} does not resolve in the agent's pod;
+ *     empty if it resolves
  */
 public record AgentStatus(Gateway probe, String dnsError) {
     private static final int MAX_ERROR_LENGTH = 512;

@@ -17,13 +17,17 @@ public record ClusterName(@JsonValue String value) implements Comparable<Cluster
     public ClusterName {
         if (!DNS_LABEL.matcher(value).matches()) {
             throw new IllegalArgumentException(
-                    "\"" + value + "\" is not a cluster name: use at most 63 lower-case letters, digits and '-', as in aws-frankfurt");
+                    "\""
+                            + value
+                            + "\" is not a cluster name: use at most 63 lower-case letters, digits"
+                            + " and '-', as in aws-frankfurt");
         }
     }
 
     /**
- * Compares by value. Handwritten because the DNS server calls it from the first query on, and the JIT compiles it sooner than a record's generated method.
- */
+     * Compares by value. Handwritten because the DNS server calls it from the first query on, and
+     * the JIT compiles it sooner than a record's generated method.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ClusterName name && name.value.equals(value);

@@ -5,7 +5,8 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * The measured round-trip times between member clusters, in milliseconds, by source and destination. The matrix may be asymmetric and incomplete. A member is 0 ms from itself.
+ * The measured round-trip times between member clusters, in milliseconds, by source and
+ * destination. The matrix may be asymmetric and incomplete. A member is 0 ms from itself.
  */
 public record LatencyMatrix(Map<ClusterName, Map<ClusterName, Double>> millis) {
     public static final LatencyMatrix EMPTY = new LatencyMatrix(Map.of());
@@ -16,9 +17,7 @@ public record LatencyMatrix(Map<ClusterName, Map<ClusterName, Double>> millis) {
         millis = Map.copyOf(rows);
     }
 
-    /**
- * Builds the matrix from the median latencies in the members' status.
- */
+    /** Builds the matrix from the median latencies in the members' status. */
     public static LatencyMatrix of(Iterable<MemberCluster> members) {
         Map<ClusterName, Map<ClusterName, Double>> rows = new HashMap<>();
         for (MemberCluster member : members) {
@@ -30,8 +29,9 @@ public record LatencyMatrix(Map<ClusterName, Map<ClusterName, Double>> millis) {
     }
 
     /**
- * Returns the round-trip time, falling back to the reverse direction; empty if neither was measured.
- */
+     * Returns the round-trip time, falling back to the reverse direction; empty if neither was
+     * measured.
+     */
     public OptionalDouble between(ClusterName from, ClusterName to) {
         if (from.equals(to)) {
             return OptionalDouble.of(0);

@@ -4,7 +4,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The measured round-trip time from one member cluster to another. The reverse direction may differ.
+ * The measured round-trip time from one member cluster to another. The reverse direction may
+ * differ.
+ *
  * @param to the probed member
  * @param p50Millis the median of the recent probes
  * @param p99Millis the 99th percentile of the recent probes

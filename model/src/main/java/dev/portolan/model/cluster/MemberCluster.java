@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A Kubernetes cluster that belongs to the federation ({@code portolan.dev/v1alpha1 MemberCluster}).
+ * A Kubernetes cluster that belongs to the federation ({@code portolan.dev/v1alpha1
+ * MemberCluster}).
  */
 public record MemberCluster(
         ClusterName name, Map<String, String> labels, Spec spec, Status status) {
@@ -38,17 +39,22 @@ public record MemberCluster(
     }
 
     /**
- * The connection settings and topology, written by the operator.
- * @param endpoint the member's API server, {@code https://host:port}; empty to use the one in the Secret's kubeconfig
- * @param credentialsRef a Secret with either {@code kubeconfig}, or {@code ca.crt} plus {@code token} or {@code tls.crt}/{@code tls.key}
- * @param zones the availability zones that the member spans
- * @param storageClasses maps the federation's storage class names to the member's
- * @param gateway the entry point for other members' probes and traffic
- * @param networks the CIDRs whose DNS clients count as inside this member
- * @param costPerCoreHour the price of a core, in the same currency for all members
- * @param carbonIntensity grams of carbon dioxide equivalent per kWh; defaults to the figure for the cloud region, if known
- * @param podNetwork the name of the pod network; members that share one reach each other's pods without a gateway. Empty for an isolated network
- */
+     * The connection settings and topology, written by the operator.
+     *
+     * @param endpoint the member's API server, {@code https://host:port}; empty to use the one in
+     *     the Secret's kubeconfig
+     * @param credentialsRef a Secret with either {@code kubeconfig}, or {@code ca.crt} plus {@code
+     *     token} or {@code tls.crt}/{@code tls.key}
+     * @param zones the availability zones that the member spans
+     * @param storageClasses maps the federation's storage class names to the member's
+     * @param gateway the entry point for other members' probes and traffic
+     * @param networks the CIDRs whose DNS clients count as inside this member
+     * @param costPerCoreHour the price of a core, in the same currency for all members
+     * @param carbonIntensity grams of carbon dioxide equivalent per kWh; defaults to the figure for
+     *     the cloud region, if known
+     * @param podNetwork the name of the pod network; members that share one reach each other's pods
+     *     without a gateway. Empty for an isolated network
+     */
     public record Spec(
             String endpoint,
             Optional<SecretReference> credentialsRef,
@@ -68,7 +74,8 @@ public record MemberCluster(
             credentialsRef = credentialsRef == null ? Optional.empty() : credentialsRef;
             if (endpoint.isEmpty() && credentialsRef.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "a member needs an endpoint, such as https://10.0.0.1:6443, or a credentialsRef to a Secret with a kubeconfig");
+                        "a member needs an endpoint, such as https://10.0.0.1:6443, or a"
+                                + " credentialsRef to a Secret with a kubeconfig");
             }
             provider = provider == null ? "" : provider;
             region = region == null ? "" : region;
@@ -122,9 +129,7 @@ public record MemberCluster(
         }
     }
 
-    /**
- * A reference to a Secret in the control cluster.
- */
+    /** A reference to a Secret in the control cluster. */
     public record SecretReference(Namespace namespace, String name) {
         public ResourceKey key() {
             return new ResourceKey(ResourceType.SECRETS, namespace, name);
@@ -132,23 +137,31 @@ public record MemberCluster(
     }
 
     /**
- * The observed state of the member.
- * @param kubernetesVersion the version from the member's {@code /version}, or empty
- * @param apis the served kinds, each as {@code group/version/Kind} ({@code v1/Kind} for the core group)
- * @param nodeShapes the capacity histogram; free capacity accounts for all running pods, whether or not Portolan placed them
- * @param allocatable the sum over the ready nodes, tainted ones included
- * @param foreign the resources used by pods that belong to no Placement
- * @param latency the round-trip times from this member to the others
- * @param heartbeat the agent's latest heartbeat when {@code AgentReady} was last decided
- * @param unreachable the members whose gateways do not answer this member's probes
- * @param clusterId the UID of the member's namespace {@code kube-system}; empty until it is read
- * @param endpoint the value of {@code spec.endpoint} at which the identity was last confirmed
- * @param agent empty without an agent
- * @param nodePools the labels and taints of the nodes, ready or not
- * @param adoptable the replica counts of other federations' workloads, by {@link WorkloadAdoption#id}; absent until the member has reported them, and if there are none and adoption is not allowed
- * @param appliedTypes the resource types that may have been propagated to the member, beyond those that are always watched, each as {@code plural.group}
- * @param volumeClaims the names of the bound PersistentVolumeClaims by namespace, as last seen; see {@link #UNLISTED}
- */
+     * The observed state of the member.
+     *
+     * @param kubernetesVersion the version from the member's {@code /version}, or empty
+     * @param apis the served kinds, each as {@code group/version/Kind} ({@code v1/Kind} for the
+     *     core group)
+     * @param nodeShapes the capacity histogram; free capacity accounts for all running pods,
+     *     whether or not Portolan placed them
+     * @param allocatable the sum over the ready nodes, tainted ones included
+     * @param foreign the resources used by pods that belong to no Placement
+     * @param latency the round-trip times from this member to the others
+     * @param heartbeat the agent's latest heartbeat when {@code AgentReady} was last decided
+     * @param unreachable the members whose gateways do not answer this member's probes
+     * @param clusterId the UID of the member's namespace {@code kube-system}; empty until it is
+     *     read
+     * @param endpoint the value of {@code spec.endpoint} at which the identity was last confirmed
+     * @param agent empty without an agent
+     * @param nodePools the labels and taints of the nodes, ready or not
+     * @param adoptable the replica counts of other federations' workloads, by {@link
+     *     WorkloadAdoption#id}; absent until the member has reported them, and if there are none
+     *     and adoption is not allowed
+     * @param appliedTypes the resource types that may have been propagated to the member, beyond
+     *     those that are always watched, each as {@code plural.group}
+     * @param volumeClaims the names of the bound PersistentVolumeClaims by namespace, as last seen;
+     *     see {@link #UNLISTED}
+     */
     public record Status(
             List<Condition> conditions,
             String kubernetesVersion,
@@ -168,8 +181,9 @@ public record MemberCluster(
             List<String> appliedTypes,
             Map<String, List<String>> volumeClaims) {
         /**
- * The placeholder in {@link #volumeClaims} for claims or namespaces that are too many to list.
- */
+         * The placeholder in {@link #volumeClaims} for claims or namespaces that are too many to
+         * list.
+         */
         public static final String UNLISTED = "*";
 
         public static final Status UNKNOWN =
@@ -250,9 +264,10 @@ public record MemberCluster(
     }
 
     /**
- * Decodes a MemberCluster object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a MemberCluster object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static MemberCluster read(Document document) {
         return document.decodeCached(MemberCluster.class, MemberCluster::decode);
     }
@@ -271,11 +286,11 @@ public record MemberCluster(
         return ResourceKey.of(ResourceType.MEMBER_CLUSTERS, name.value());
     }
 
-    /**
- * Returns the status condition of this type, if there is one.
- */
+    /** Returns the status condition of this type, if there is one. */
     public Optional<Condition> condition(String type) {
-        return status.conditions().stream().filter(condition -> condition.type().equals(type)).findFirst();
+        return status.conditions().stream()
+                .filter(condition -> condition.type().equals(type))
+                .findFirst();
     }
 
     /** Returns true if the agent's heartbeat is fresh. */
@@ -288,9 +303,7 @@ public record MemberCluster(
         return isReady() || condition(SERVING).isPresent();
     }
 
-    /**
- * Returns the time since which the member has been fit for traffic; empty if it is not.
- */
+    /** Returns the time since which the member has been fit for traffic; empty if it is not. */
     public Optional<Instant> servingSince() {
         return condition(SERVING)
                 .filter(Condition::isTrue)
@@ -304,8 +317,9 @@ public record MemberCluster(
     }
 
     /**
- * Returns the time from which tolerations of {@link Taint#UNREACHABLE} count. Empty while the member serves, and while failover is suspended.
- */
+     * Returns the time from which tolerations of {@link Taint#UNREACHABLE} count. Empty while the
+     * member serves, and while failover is suspended.
+     */
     public Optional<Instant> lostSince() {
         Optional<Condition> serving = condition(SERVING);
         return isReady() || serving.isEmpty()
@@ -316,28 +330,23 @@ public record MemberCluster(
 
     /** Returns true if the control cluster can observe and change the member. */
     public boolean isReady() {
-        return status.conditions().stream().anyMatch(condition -> condition.type().equals(READY) && condition.isTrue());
+        return status.conditions().stream()
+                .anyMatch(condition -> condition.type().equals(READY) && condition.isTrue());
     }
 
-    /**
- * Returns true if this member's pods reach the other member's pods without a gateway.
- */
+    /** Returns true if this member's pods reach the other member's pods without a gateway. */
     public boolean sharesPodNetworkWith(MemberCluster other) {
         return name.equals(other.name)
                 || (!spec.podNetwork().isEmpty()
                         && spec.podNetwork().equals(other.spec.podNetwork()));
     }
 
-    /**
- * Returns true if the member has the taint {@link Taint#DRAINED}.
- */
+    /** Returns true if the member has the taint {@link Taint#DRAINED}. */
     public boolean isDrained() {
         return spec.taints().stream().anyMatch(taint -> taint.key().equals(Taint.DRAINED));
     }
 
-    /**
- * Returns the time at which the member became Ready; empty if it is not Ready.
- */
+    /** Returns the time at which the member became Ready; empty if it is not Ready. */
     public Optional<Instant> readySince() {
         return status.conditions().stream()
                 .filter(condition -> condition.type().equals(READY) && condition.isTrue())
@@ -346,8 +355,9 @@ public record MemberCluster(
     }
 
     /**
- * Returns the time at which the member stopped being Ready; empty if it is Ready or has never reported.
- */
+     * Returns the time at which the member stopped being Ready; empty if it is Ready or has never
+     * reported.
+     */
     public Optional<Instant> notReadySince() {
         return status.conditions().stream()
                 .filter(condition -> condition.type().equals(READY) && !condition.isTrue())

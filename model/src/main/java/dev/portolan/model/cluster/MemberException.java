@@ -1,21 +1,15 @@
 package dev.portolan.model.cluster;
 
-/**
- * A failed request to a member cluster.
- */
+/** A failed request to a member cluster. */
 public final class MemberException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public enum Reason {
-        /**
- * The request timed out, the connection failed, or the member is unknown.
- */
+        /** The request timed out, the connection failed, or the member is unknown. */
         UNREACHABLE,
         /** The member's API server refused the object; the message says why. */
         REFUSED,
-        /**
- * A leader with a higher Raft term has already written the object.
- */
+        /** A leader with a higher Raft term has already written the object. */
         FENCED
     }
 

@@ -3,7 +3,9 @@ package dev.portolan.model.cluster;
 import dev.portolan.model.quantity.ResourceVector;
 
 /**
- * One bucket of a member cluster's capacity histogram: nodes with similar allocatable and free resources.
+ * One bucket of a member cluster's capacity histogram: nodes with similar allocatable and free
+ * resources.
+ *
  * @param allocatable the allocatable resources of each node
  * @param free the free resources of each node
  * @param count the number of nodes

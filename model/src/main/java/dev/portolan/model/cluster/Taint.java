@@ -6,27 +6,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A Kubernetes taint on a member cluster or on its nodes. It repels workloads that do not tolerate it.
+ * A Kubernetes taint on a member cluster or on its nodes. It repels workloads that do not tolerate
+ * it.
  */
 public record Taint(String key, String value, Effect effect) {
-    /**
- * The key of the taint that Portolan gives to a cluster while it is unreachable.
- */
+    /** The key of the taint that Portolan gives to a cluster while it is unreachable. */
     public static final String UNREACHABLE = "portolan.dev/unreachable";
 
-    /**
- * The key of the taint that an operator sets to drain all workloads from a cluster.
- */
+    /** The key of the taint that an operator sets to drain all workloads from a cluster. */
     public static final String DRAINED = "portolan.dev/drained";
 
     public enum Effect {
-        /**
- * Prevents new placements.
- */
+        /** Prevents new placements. */
         NoSchedule,
-        /**
- * Also evicts running workloads once their toleration expires.
- */
+        /** Also evicts running workloads once their toleration expires. */
         NoExecute
     }
 

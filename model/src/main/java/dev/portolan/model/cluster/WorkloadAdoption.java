@@ -6,7 +6,8 @@ import dev.portolan.model.resource.Namespace;
 import java.util.Locale;
 
 /**
- * The annotation and status keys with which this federation adopts objects that another federation left in a member cluster.
+ * The annotation and status keys with which this federation adopts objects that another federation
+ * left in a member cluster.
  */
 public final class WorkloadAdoption {
     /**

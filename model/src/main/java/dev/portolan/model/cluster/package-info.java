@@ -1,5 +1,6 @@
 /**
- * Member clusters: their location, capacity, taints and mutual latencies, and the interface for reading and writing objects in them.
+ * Member clusters: their location, capacity, taints and mutual latencies, and the interface for
+ * reading and writing objects in them.
  */
 @NullMarked
 package dev.portolan.model.cluster;

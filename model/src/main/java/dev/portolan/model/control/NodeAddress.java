@@ -1,8 +1,6 @@
 package dev.portolan.model.control;
 
-/**
- * A control node's name, with the address at which its Raft peers reach it.
- */
+/** A control node's name, with the address at which its Raft peers reach it. */
 public record NodeAddress(NodeName node, String host, int port) {
     private static final int MAX_PORT = 65_535;
 
@@ -22,13 +20,16 @@ public record NodeAddress(NodeName node, String host, int port) {
     }
 
     /**
- * Parses {@code name=host:port}.
- * @throws IllegalArgumentException if the text has another form
- */
+     * Parses {@code name=host:port}.
+     *
+     * @throws IllegalArgumentException if the text has another form
+     */
     public static NodeAddress parse(String text) {
         int equalsSign = text.indexOf('=');
         int colon = text.lastIndexOf(':');
-        if (equalsSign < 0 || colon < equalsSign || !text.substring(colon + 1).matches("\\d{1,5}")) {
+        if (equalsSign < 0
+                || colon < equalsSign
+                || !text.substring(colon + 1).matches("\\d{1,5}")) {
             throw new IllegalArgumentException("\"" + text + "\" is not NAME=HOST:PORT");
         }
         return new NodeAddress(
@@ -37,9 +38,7 @@ public record NodeAddress(NodeName node, String host, int port) {
                 Integer.parseInt(text.substring(colon + 1)));
     }
 
-    /**
- * Returns the address in the form {@code 10.0.0.1:7443} or {@code [::1]:7443}.
- */
+    /** Returns the address in the form {@code 10.0.0.1:7443} or {@code [::1]:7443}. */
     public String hostAndPort() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }

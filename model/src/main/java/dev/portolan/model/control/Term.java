@@ -4,7 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * A Raft term. The leader attaches it to every outgoing write as a fencing token. It is a separate type so that it cannot be confused with a log index or a store revision.
+ * A Raft term. The leader attaches it to every outgoing write as a fencing token. It is a separate
+ * type so that it cannot be confused with a log index or a store revision.
  */
 public record Term(@JsonValue long value) implements Comparable<Term> {
     @JsonCreator

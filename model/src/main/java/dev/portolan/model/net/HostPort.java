@@ -21,9 +21,10 @@ public record HostPort(String host, int port) {
     }
 
     /**
- * Parses {@code host:port}, with an IPv6 address in brackets.
- * @throws IllegalArgumentException if the text has another form
- */
+     * Parses {@code host:port}, with an IPv6 address in brackets.
+     *
+     * @throws IllegalArgumentException if the text has another form
+     */
     public static HostPort parse(String text) {
         Matcher matcher = SYNTAX.matcher(text);
         if (!matcher.matches()) {

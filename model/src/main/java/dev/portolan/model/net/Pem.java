@@ -42,16 +42,12 @@ public final class Pem {
         }
     }
 
-    /**
- * Encodes a private key as PKCS#8.
- */
+    /** Encodes a private key as PKCS#8. */
     public static String encode(PrivateKey key) {
         return block("PRIVATE KEY", key.getEncoded());
     }
 
-    /**
- * Parses all certificates and skips other blocks. Fails if there is no certificate.
- */
+    /** Parses all certificates and skips other blocks. Fails if there is no certificate. */
     public static List<X509Certificate> parseCertificates(String sourceName, String pem) {
         List<X509Certificate> certificates = new ArrayList<>();
         try (var reader = new PemReader(new StringReader(pem))) {
@@ -75,9 +71,7 @@ public final class Pem {
         return List.copyOf(certificates);
     }
 
-    /**
- * Parses the first unencrypted RSA, EC or Ed25519 key, in PKCS#1, SEC 1 or PKCS#8 format.
- */
+    /** Parses the first unencrypted RSA, EC or Ed25519 key, in PKCS#1, SEC 1 or PKCS#8 format. */
     public static PrivateKey parsePrivateKey(String sourceName, String pem) {
         var converter =
                 new JcaPEMKeyConverter()
@@ -113,9 +107,7 @@ public final class Pem {
         }
     }
 
-    /**
- * Returns a client TLS context that trusts only the given certificate authorities.
- */
+    /** Returns a client TLS context that trusts only the given certificate authorities. */
     public static SSLContext sslContextTrusting(String sourceName, String pem) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");

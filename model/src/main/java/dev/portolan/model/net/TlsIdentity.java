@@ -22,13 +22,14 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
     /**
      * Parses PEM texts.
      *
-     * @throws PemException beginning with {@code sourceName}, if a text is unusable or the two do not
-     *     match
+     * @throws PemException beginning with {@code sourceName}, if a text is unusable or the two do
+     *     not match
      */
     public static TlsIdentity parse(String sourceName, String certificatePem, String keyPem) {
         var identity =
                 new TlsIdentity(
-                        Pem.parseCertificates(sourceName, certificatePem), Pem.parsePrivateKey(sourceName, keyPem));
+                        Pem.parseCertificates(sourceName, certificatePem),
+                        Pem.parsePrivateKey(sourceName, keyPem));
         String mismatch = sourceName + ": the key does not belong to the certificate";
         try {
             var signature =
@@ -72,9 +73,7 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
         return chain.getFirst();
     }
 
-    /**
- * Omits the private key, so that it cannot reach a log.
- */
+    /** Omits the private key, so that it cannot reach a log. */
     @Override
     public String toString() {
         return "TlsIdentity[" + leaf().getSubjectX500Principal() + "]";

@@ -3,7 +3,8 @@ package dev.portolan.model.placement;
 import dev.portolan.model.cluster.ClusterName;
 
 /**
- * The number of a workload's replicas that are assigned to one member cluster. It is 0 for an object without pods, such as a ConfigMap.
+ * The number of a workload's replicas that are assigned to one member cluster. It is 0 for an
+ * object without pods, such as a ConfigMap.
  */
 public record ClusterReplicas(ClusterName cluster, int replicas) {
     public ClusterReplicas {

@@ -10,13 +10,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An immutable snapshot of all member clusters (the fleet) at one revision. Together with the request, it is the scheduler's input. Views that share the same {@code members} list are scheduled faster, because the scheduler may cache data derived from it.
+ * An immutable snapshot of all member clusters (the fleet) at one revision. Together with the
+ * request, it is the scheduler's input. Views that share the same {@code members} list are
+ * scheduled faster, because the scheduler may cache data derived from it.
+ *
  * @param basedOn the store revision of the snapshot
  * @param members the member clusters, sorted by name
- * @param reservedCapacity the capacity that placements occupy on each member, in the same order; includes the workload being scheduled
+ * @param reservedCapacity the capacity that placements occupy on each member, in the same order;
+ *     includes the workload being scheduled
  * @param services the replicas of each service, by cluster
  * @param callers the replicas of the workloads that call each service, by cluster
- * @param relatedWorkloads the workloads that have an affinity or anti-affinity with the one being scheduled, sorted by name
+ * @param relatedWorkloads the workloads that have an affinity or anti-affinity with the one being
+ *     scheduled, sorted by name
  */
 public record FleetView(
         Revision basedOn,
@@ -33,7 +38,10 @@ public record FleetView(
         relatedWorkloads = List.copyOf(relatedWorkloads);
         if (members.size() != reservedCapacity.size()) {
             throw new IllegalArgumentException(
-                    "the fleet has " + members.size() + " members but reserved capacity for " + reservedCapacity.size());
+                    "the fleet has "
+                            + members.size()
+                            + " members but reserved capacity for "
+                            + reservedCapacity.size());
         }
     }
 }

@@ -23,7 +23,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The committed scheduling decision for one workload, and its status in each cluster ({@code portolan.dev/v1alpha1 Placement}). Portolan writes it.
+ * The committed scheduling decision for one workload, and its status in each cluster ({@code
+ * portolan.dev/v1alpha1 Placement}). Portolan writes it.
  */
 public record Placement(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "Placement";
@@ -32,16 +33,20 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     public static final String HEALTHY = "Healthy";
 
     /**
- * The scheduling decision.
- * @param policy the policy, as {@link dev.portolan.model.policy.PlacementPolicy#display()} formats it
- * @param replicas the desired number of replicas
- * @param request the resource requests of one pod; a cluster's reservation is this times its replicas
- * @param clusters the replica assignments, sorted by cluster name
- * @param dependencies the objects that are propagated to the same clusters
- * @param basedOn the store revision that the scheduler saw
- * @param madeAt the time of the decision; with {@code turn}, it allows the decision to be replayed
- * @param turn the number of earlier decisions that were based on the same revision
- */
+     * The scheduling decision.
+     *
+     * @param policy the policy, as {@link dev.portolan.model.policy.PlacementPolicy#display()}
+     *     formats it
+     * @param replicas the desired number of replicas
+     * @param request the resource requests of one pod; a cluster's reservation is this times its
+     *     replicas
+     * @param clusters the replica assignments, sorted by cluster name
+     * @param dependencies the objects that are propagated to the same clusters
+     * @param basedOn the store revision that the scheduler saw
+     * @param madeAt the time of the decision; with {@code turn}, it allows the decision to be
+     *     replayed
+     * @param turn the number of earlier decisions that were based on the same revision
+     */
     public record Spec(
             Target workload,
             String policy,
@@ -61,9 +66,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             madeAt = madeAt == null ? Instant.EPOCH : madeAt;
         }
 
-        /**
- * Returns the resources that this decision reserves on a cluster.
- */
+        /** Returns the resources that this decision reserves on a cluster. */
         public ResourceVector reservedOn(ClusterName cluster) {
             return clusters.stream()
                     .filter(share -> share.cluster().equals(cluster))
@@ -74,13 +77,15 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     }
 
     /**
- * A reference to the placed object. It is in the Placement's namespace, or both are cluster-scoped.
- */
+     * A reference to the placed object. It is in the Placement's namespace, or both are
+     * cluster-scoped.
+     */
     public record Target(String apiVersion, String kind, String name) {}
 
     /**
- * A reference to an object that is propagated with the workload. It is in the Placement's namespace unless it is cluster-scoped.
- */
+     * A reference to an object that is propagated with the workload. It is in the Placement's
+     * namespace unless it is cluster-scoped.
+     */
     public record Dependency(String group, String plural, String name) {
         public Dependency {
             group = group == null ? "" : group;
@@ -92,17 +97,22 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     }
 
     /**
- * The explanation and the observed state of a placement.
- * @param unplaced the number of replicas that no cluster had capacity for
- * @param verdicts the verdicts of {@link Plan#topVerdicts}; {@link PlacementExplainer} recomputes them for all clusters
- * @param refusals the number of clusters that each filter rejected, by filter name
- * @param clusters the workload's status in each cluster
- * @param history at most {@link #MAX_HISTORY_ENTRIES} decisions, newest first
- * @param nominated the unplaced replicas for which preemption is freeing capacity, by cluster; other workloads cannot use that capacity
- * @param preempted the number of unplaced replicas that were preempted; unlike other unplaced replicas, they do not keep running in their previous cluster
- * @param opinions the responses of placement plugins at the time of the decision
- * @param retainedVolumes for each cluster that holds the volumes of more replicas than it is assigned now, the number of replicas with volumes
- */
+     * The explanation and the observed state of a placement.
+     *
+     * @param unplaced the number of replicas that no cluster had capacity for
+     * @param verdicts the verdicts of {@link Plan#topVerdicts}; {@link PlacementExplainer}
+     *     recomputes them for all clusters
+     * @param refusals the number of clusters that each filter rejected, by filter name
+     * @param clusters the workload's status in each cluster
+     * @param history at most {@link #MAX_HISTORY_ENTRIES} decisions, newest first
+     * @param nominated the unplaced replicas for which preemption is freeing capacity, by cluster;
+     *     other workloads cannot use that capacity
+     * @param preempted the number of unplaced replicas that were preempted; unlike other unplaced
+     *     replicas, they do not keep running in their previous cluster
+     * @param opinions the responses of placement plugins at the time of the decision
+     * @param retainedVolumes for each cluster that holds the volumes of more replicas than it is
+     *     assigned now, the number of replicas with volumes
+     */
     public record Status(
             List<Condition> conditions,
             int unplaced,
@@ -134,9 +144,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             retainedVolumes = Json.listOrEmpty(retainedVolumes);
         }
 
-        /**
- * Creates a status without preemption, plugin responses or retained volumes.
- */
+        /** Creates a status without preemption, plugin responses or retained volumes. */
         public Status(
                 List<Condition> conditions,
                 int unplaced,
@@ -159,9 +167,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                     List.of());
         }
 
-        /**
- * Returns a copy with the verdicts replaced.
- */
+        /** Returns a copy with the verdicts replaced. */
         public Status withVerdicts(List<PlacementVerdict> allVerdicts) {
             return new Status(
                     conditions,
@@ -179,15 +185,17 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     }
 
     /**
- * The workload's status in one cluster.
- * @param applied the revision of the template that the cluster has applied; empty until it has one
- * @param ready the number of ready replicas
- * @param observed the resources that the workload's pods use there
- * @param message the reason why the workload is not applied or not ready; otherwise empty
- * @param pending the number of unschedulable pods
- * @param pendingSince the time at which the first of them became unschedulable
- * @param refusal present if the cluster refuses to create pods, or did so recently
- */
+     * The workload's status in one cluster.
+     *
+     * @param applied the revision of the template that the cluster has applied; empty until it has
+     *     one
+     * @param ready the number of ready replicas
+     * @param observed the resources that the workload's pods use there
+     * @param message the reason why the workload is not applied or not ready; otherwise empty
+     * @param pending the number of unschedulable pods
+     * @param pendingSince the time at which the first of them became unschedulable
+     * @param refusal present if the cluster refuses to create pods, or did so recently
+     */
     public record ClusterStatus(
             ClusterName cluster,
             Optional<Revision> applied,
@@ -197,9 +205,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             int pending,
             Optional<Instant> pendingSince,
             Optional<PodRefusal> refusal) {
-        /**
- * The time after which the replicas of unschedulable pods are rescheduled.
- */
+        /** The time after which the replicas of unschedulable pods are rescheduled. */
         public static final Duration PENDING_TIMEOUT = Duration.ofMinutes(5);
 
         public ClusterStatus {
@@ -210,9 +216,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             refusal = refusal == null ? Optional.empty() : refusal;
         }
 
-        /**
- * Creates a status without pending or refused pods.
- */
+        /** Creates a status without pending or refused pods. */
         public ClusterStatus(
                 ClusterName cluster,
                 Optional<Revision> applied,
@@ -222,9 +226,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             this(cluster, applied, ready, observed, message, 0, Optional.empty(), Optional.empty());
         }
 
-        /**
- * Returns the time at which the pending pods are rescheduled; empty if there are none.
- */
+        /** Returns the time at which the pending pods are rescheduled; empty if there are none. */
         public Optional<Instant> pendingDeadline() {
             return pending == 0
                     ? Optional.empty()
@@ -232,9 +234,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         }
     }
 
-    /**
- * One entry in the history of scheduling decisions.
- */
+    /** One entry in the history of scheduling decisions. */
     public record Decision(Instant at, List<ClusterReplicas> clusters, String reason) {
         public Decision {
             clusters = Json.listOrEmpty(clusters);
@@ -242,9 +242,10 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     }
 
     /**
- * Decodes a Placement object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a Placement object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static Placement read(Document document) {
         return document.decodeCached(Placement.class, Placement::decode);
     }
@@ -258,9 +259,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                 content.status() == null ? Status.EMPTY : content.status());
     }
 
-    /**
- * The JSON structure of a stored Placement, so that it can be decoded in one pass.
- */
+    /** The JSON structure of a stored Placement, so that it can be decoded in one pass. */
     record Content(Metadata metadata, @Nullable Spec spec, @Nullable Status status) {
         Content {
             metadata = metadata == null ? new Metadata("", "") : metadata;

@@ -4,8 +4,9 @@ import java.time.Instant;
 
 /**
  * The scheduling algorithm, which chooses the member clusters for one workload.
- * 
- * <p>It is a pure function without I/O, clock or randomness. It never throws for valid input: a workload that fits nowhere gets a plan with no clusters and an explanation.
+ *
+ * <p>It is a pure function without I/O, clock or randomness. It never throws for valid input: a
+ * workload that fits nowhere gets a plan with no clusters and an explanation.
  */
 @FunctionalInterface
 public interface PlacementDecider {

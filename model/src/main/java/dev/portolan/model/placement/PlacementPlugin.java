@@ -8,17 +8,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The registration of an external gRPC service that filters and scores clusters, like a Kubernetes scheduler extender ({@code portolan.dev/v1alpha1 PlacementPlugin}). The service implements {@code portolan.plugin.v1.PlacementPlugin}, and policies enable it by name.
+ * The registration of an external gRPC service that filters and scores clusters, like a Kubernetes
+ * scheduler extender ({@code portolan.dev/v1alpha1 PlacementPlugin}). The service implements {@code
+ * portolan.plugin.v1.PlacementPlugin}, and policies enable it by name.
  */
 public record PlacementPlugin(String name, Spec spec) {
     public static final String KIND = "PlacementPlugin";
 
     /**
- * The plugin's connection settings.
- * @param address {@code host:port}
- * @param caCertificate the PEM certificate of the CA that signed the plugin's certificate; empty to connect without TLS
- * @param timeout the time after which scheduling proceeds without a response
- */
+     * The plugin's connection settings.
+     *
+     * @param address {@code host:port}
+     * @param caCertificate the PEM certificate of the CA that signed the plugin's certificate;
+     *     empty to connect without TLS
+     * @param timeout the time after which scheduling proceeds without a response
+     */
     public record Spec(String address, Optional<String> caCertificate, Duration timeout) {
         private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
         private static final Duration MAX_TIMEOUT = Duration.ofSeconds(10);
@@ -26,21 +30,26 @@ public record PlacementPlugin(String name, Spec spec) {
         public Spec {
             if (address == null || !address.matches("[^\\s/:]+:\\d{1,5}")) {
                 throw new IllegalArgumentException(
-                        "address must be host:port, such as scores.example.org:9000, not " + address);
+                        "address must be host:port, such as scores.example.org:9000, not "
+                                + address);
             }
             caCertificate = caCertificate == null ? Optional.empty() : caCertificate;
             timeout = timeout == null ? DEFAULT_TIMEOUT : timeout;
             if (timeout.compareTo(Duration.ZERO) <= 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
                 throw new IllegalArgumentException(
-                        "timeout must be more than 0 and at most " + MAX_TIMEOUT + ", not " + timeout);
+                        "timeout must be more than 0 and at most "
+                                + MAX_TIMEOUT
+                                + ", not "
+                                + timeout);
             }
         }
     }
 
     /**
- * Decodes a PlacementPlugin object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a PlacementPlugin object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static PlacementPlugin read(Document document) {
         return new PlacementPlugin(document.name(), document.read(Spec.class, "spec"));
     }

@@ -7,18 +7,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The client for external placement plugins. A call blocks for at most the plugin's timeout and never throws: failures are reported in the response. Thread-safe.
+ * The client for external placement plugins. A call blocks for at most the plugin's timeout and
+ * never throws: failures are reported in the response. Thread-safe.
  */
 @FunctionalInterface
 public interface PlacementPluginClient {
     PluginResponse call(
             PlacementPlugin plugin, Document manifest, List<MemberCluster> clusters, Instant now);
 
-    /**
- * Returns a client that reports every plugin as unavailable.
- */
+    /** Returns a client that reports every plugin as unavailable. */
     static PlacementPluginClient none() {
         return (plugin, manifest, clusters, now) ->
-                PluginResponse.failed(plugin.name(), now, "placement plugins are not available here");
+                PluginResponse.failed(
+                        plugin.name(), now, "placement plugins are not available here");
     }
 }

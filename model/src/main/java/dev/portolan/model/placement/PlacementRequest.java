@@ -15,11 +15,14 @@ import java.util.TreeMap;
 
 /**
  * The scheduler's input for one workload.
+ *
  * @param current the existing placement, if there is one
- * @param volumes the copies of the workload's replicated volumes; empty if they are not protected. While a copy is primary, the workload can run only in its cluster
+ * @param volumes the copies of the workload's replicated volumes; empty if they are not protected.
+ *     While a copy is primary, the workload can run only in its cluster
  * @param quotas the quota limits of the workload's namespace
  * @param pluginResponses the responses of the plugins that the policy enables
- * @param freedByPreemption the capacity that preempting other workloads would free, by cluster; the scheduler treats it as free
+ * @param freedByPreemption the capacity that preempting other workloads would free, by cluster; the
+ *     scheduler treats it as free
  * @param claims the clusters that hold the workload's PersistentVolumeClaims
  * @param permission the clusters that the policy's author may use
  */
@@ -40,9 +43,7 @@ public record PlacementRequest(
         freedByPreemption = Map.copyOf(freedByPreemption);
     }
 
-    /**
- * Creates a request without plugins, preemption, known volume claims or RBAC restrictions.
- */
+    /** Creates a request without plugins, preemption, known volume claims or RBAC restrictions. */
     public PlacementRequest(
             Workload workload,
             PlacementPolicy policy,
@@ -61,9 +62,7 @@ public record PlacementRequest(
                 PlacePermission.EVERYWHERE);
     }
 
-    /**
- * Creates a request for a namespace without quotas.
- */
+    /** Creates a request for a namespace without quotas. */
     public PlacementRequest(
             Workload workload,
             PlacementPolicy policy,
@@ -92,8 +91,9 @@ public record PlacementRequest(
     }
 
     /**
- * Returns true if the policy may divide replicas among more clusters than this. Under other policies, claims left behind by a permitted move could pull the workload back to stale data.
- */
+     * Returns true if the policy may divide replicas among more clusters than this. Under other
+     * policies, claims left behind by a permitted move could pull the workload back to stale data.
+     */
     private boolean dividesAmongMoreThan(int clusters) {
         ReplicaRule rule = policy.spec().replicas();
         return rule.mode() == ReplicaRule.Mode.Divide

@@ -10,8 +10,10 @@ import java.util.List;
 
 /**
  * The scheduler's filter and score results for one cluster, which explain a placement to the user.
+ *
  * @param replicas the number of replicas assigned to the cluster
- * @param fits the number of replicas that would fit; -1 if a filter rejected the cluster before they were counted
+ * @param fits the number of replicas that would fit; -1 if a filter rejected the cluster before
+ *     they were counted
  * @param total the weighted sum of the scores, 0 to 100; 0 if rejected
  * @param scores the individual scores; empty if rejected
  * @param refusedBy the name of the filter that rejected the cluster; otherwise empty
@@ -26,9 +28,7 @@ public record PlacementVerdict(
         List<Score> scores,
         String refusedBy,
         String reason) {
-    /**
- * The {@code refusedBy} of a cluster that does not serve the workload's kind.
- */
+    /** The {@code refusedBy} of a cluster that does not serve the workload's kind. */
     public static final String KIND_NOT_SERVED = "api";
 
     /** The {@code refusedBy} of a cluster that the policy's author may not use. */
@@ -40,21 +40,21 @@ public record PlacementVerdict(
         reason = reason == null ? "" : MessageText.abbreviate(reason);
     }
 
-    /**
- * Returns the verdict with its assigned replicas withdrawn.
- */
+    /** Returns the verdict with its assigned replicas withdrawn. */
     PlacementVerdict heldBack(String cause) {
         return replicas == 0
                 ? this
-                : new PlacementVerdict(cluster, 0, fits, total, scores, refusedBy, "held back: " + cause);
+                : new PlacementVerdict(
+                        cluster, 0, fits, total, scores, refusedBy, "held back: " + cause);
     }
 
     /**
- * The cluster's score on one criterion.
- * @param value 0 (worst) to 100 (best)
- * @param weight the weight of the score in the total
- * @param detail the underlying measurement with its unit: {@code 11.3 ms to eu-west-1}
- */
+     * The cluster's score on one criterion.
+     *
+     * @param value 0 (worst) to 100 (best)
+     * @param weight the weight of the score in the total
+     * @param detail the underlying measurement with its unit: {@code 11.3 ms to eu-west-1}
+     */
     @JsonInclude(JsonInclude.Include.ALWAYS)
     public record Score(String name, double value, double weight, String detail) {}
 }

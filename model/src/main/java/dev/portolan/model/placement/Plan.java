@@ -12,13 +12,19 @@ import java.util.TreeMap;
 
 /**
  * The scheduler's decision for one workload, before it is committed as a Placement.
+ *
  * @param basedOn the store revision that the scheduler saw
- * @param clusters the replica assignments, sorted by cluster name; empty if the workload fits nowhere
+ * @param clusters the replica assignments, sorted by cluster name; empty if the workload fits
+ *     nowhere
  * @param unplaced the number of replicas that no cluster had capacity for
- * @param violations the extent to which a lack of capacity violates the policy's spread and division rules; 0 if they are met
- * @param capacityLimited whether more capacity could improve the plan even with all replicas placed: some remain on a cluster that they should leave, or a cluster that should also run them is full
+ * @param violations the extent to which a lack of capacity violates the policy's spread and
+ *     division rules; 0 if they are met
+ * @param capacityLimited whether more capacity could improve the plan even with all replicas
+ *     placed: some remain on a cluster that they should leave, or a cluster that should also run
+ *     them is full
  * @param verdicts one verdict for every cluster, sorted by name; may be computed lazily
- * @param topVerdicts the verdicts for the clusters with the most replicas and for the best unused clusters; may be computed lazily
+ * @param topVerdicts the verdicts for the clusters with the most replicas and for the best unused
+ *     clusters; may be computed lazily
  * @param refusals the number of clusters that each filter rejected, by filter name
  * @param reason a one-sentence summary of the decision
  */
@@ -42,9 +48,7 @@ public record Plan(
         refusals = Collections.unmodifiableMap(new TreeMap<>(refusals));
     }
 
-    /**
- * Returns a copy that places no replicas, with {@code cause} as its reason.
- */
+    /** Returns a copy that places no replicas, with {@code cause} as its reason. */
     public Plan heldBack(String cause) {
         return new Plan(
                 workload,

@@ -9,23 +9,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A placement plugin's scores and rejections for one workload, as stored in {@code Placement.status.opinions}.
+ * A placement plugin's scores and rejections for one workload, as stored in {@code
+ * Placement.status.opinions}.
+ *
  * @param plugin the name of the PlacementPlugin
  * @param at the time of the response
  * @param clusters the clusters that the plugin scored or rejected
  * @param fault the error of the latest call; empty if it succeeded
  */
-public record PluginResponse(String plugin, Instant at, List<ClusterResult> clusters, String fault) {
+public record PluginResponse(
+        String plugin, Instant at, List<ClusterResult> clusters, String fault) {
     public PluginResponse {
         clusters = Json.listOrEmpty(clusters);
         fault = fault == null ? "" : MessageText.abbreviate(fault);
     }
 
     /**
- * The plugin's result for one cluster.
- * @param score 0 (worst) to 100 (best)
- * @param refusal the reason why the cluster must get no new replicas; empty if it may get them
- */
+     * The plugin's result for one cluster.
+     *
+     * @param score 0 (worst) to 100 (best)
+     * @param refusal the reason why the cluster must get no new replicas; empty if it may get them
+     */
     public record ClusterResult(ClusterName cluster, double score, String refusal) {
         private static final int MAX_REFUSAL_CHARACTERS = 256;
 
@@ -39,9 +43,7 @@ public record PluginResponse(String plugin, Instant at, List<ClusterResult> clus
         }
     }
 
-    /**
- * Returns a response without scores for a failed call.
- */
+    /** Returns a response without scores for a failed call. */
     public static PluginResponse failed(String plugin, Instant at, String fault) {
         return new PluginResponse(plugin, at, List.of(), fault);
     }

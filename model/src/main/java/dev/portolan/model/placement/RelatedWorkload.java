@@ -7,12 +7,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A placed workload that is linked to the workload being scheduled by an affinity or anti-affinity term of either one's policy.
+ * A placed workload that is linked to the workload being scheduled by an affinity or anti-affinity
+ * term of either one's policy.
+ *
  * @param labels the labels of the workload object, not of its pods
  * @param policy the policy that placed it, in the format of {@link Placement.Spec}
  * @param clusters the clusters that have its replicas
- * @param requiresColocation whether it has a required affinity to the workload being scheduled, directly or transitively
- * @param antiAffinityKeys the topology keys of its required anti-affinity terms that match the workload being scheduled
+ * @param requiresColocation whether it has a required affinity to the workload being scheduled,
+ *     directly or transitively
+ * @param antiAffinityKeys the topology keys of its required anti-affinity terms that match the
+ *     workload being scheduled
  */
 public record RelatedWorkload(
         WorkloadRef workload,

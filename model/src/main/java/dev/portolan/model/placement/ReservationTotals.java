@@ -8,29 +8,26 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Running totals of the resources that placements reserve, overall and per cluster, for quota accounting. Not thread-safe.
+ * Running totals of the resources that placements reserve, overall and per cluster, for quota
+ * accounting. Not thread-safe.
  */
 public final class ReservationTotals {
     private final Map<ClusterName, ResourceVector> byCluster = new HashMap<>();
     private ResourceVector total = ResourceVector.ZERO;
 
-    /**
- * Adds a placement's reservations.
- */
+    /** Adds a placement's reservations. */
     public void add(Placement placement) {
         add(placement, placement.spec().request());
     }
 
     /**
- * Adds the reservations that a placement would have if each pod requested {@code podRequest}.
- */
+     * Adds the reservations that a placement would have if each pod requested {@code podRequest}.
+     */
     public void add(Placement placement, ResourceVector podRequest) {
         add(placement, podRequest, 1);
     }
 
-    /**
- * Subtracts a placement's reservations.
- */
+    /** Subtracts a placement's reservations. */
     public void remove(Placement placement) {
         add(placement, placement.spec().request(), -1);
     }
@@ -51,9 +48,7 @@ public final class ReservationTotals {
         return byCluster.getOrDefault(cluster, ResourceVector.ZERO);
     }
 
-    /**
- * Returns the totals in the form that quota checks use.
- */
+    /** Returns the totals in the form that quota checks use. */
     public QuotaLimit.Reserved reserved() {
         return new QuotaLimit.Reserved(total, this::onCluster);
     }

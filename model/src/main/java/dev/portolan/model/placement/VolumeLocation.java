@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The location and freshness of one copy of a workload's replicated volumes, as input for the scheduler.
+ * The location and freshness of one copy of a workload's replicated volumes, as input for the
+ * scheduler.
+ *
  * @param primary whether this is the writable copy
  * @param lag the replication lag behind the primary; empty if unknown
  * @param verified whether the copy's latest snapshot has been verified

@@ -9,51 +9,46 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.util.List;
 
 /**
- * A what-if analysis that predicts how placements would change after hypothetical events. It writes nothing. Blocking and thread-safe.
+ * A what-if analysis that predicts how placements would change after hypothetical events. It writes
+ * nothing. Blocking and thread-safe.
  */
 @FunctionalInterface
 public interface WhatIf {
     /**
- * Simulates all the events together.
- * @throws IllegalArgumentException if a cluster or workload does not exist, or a joining cluster already exists
- */
+     * Simulates all the events together.
+     *
+     * @throws IllegalArgumentException if a cluster or workload does not exist, or a joining
+     *     cluster already exists
+     */
     Outcome simulate(List<Hypothesis> hypotheses);
 
-    /**
- * A hypothetical event.
- */
+    /** A hypothetical event. */
     sealed interface Hypothesis {}
 
     /**
- * A cluster and its pods are lost for longer than any toleration. Protected volumes fail over to the copy with the lowest lag.
- */
+     * A cluster and its pods are lost for longer than any toleration. Protected volumes fail over
+     * to the copy with the lowest lag.
+     */
     record ClusterLost(ClusterName cluster) implements Hypothesis {}
 
-    /**
- * A reachable cluster is drained of all workloads that fit elsewhere.
- */
+    /** A reachable cluster is drained of all workloads that fit elsewhere. */
     record ClusterDrained(ClusterName cluster) implements Hypothesis {}
 
-    /**
- * A cluster joins, with the capacity given in the status of its MemberCluster.
- */
+    /** A cluster joins, with the capacity given in the status of its MemberCluster. */
     record ClusterJoined(Document member) implements Hypothesis {}
 
-    /**
- * An object is created or updated.
- */
+    /** An object is created or updated. */
     record ObjectApplied(ResourceKey key, Document object) implements Hypothesis {}
 
-    /**
- * A workload is scaled to this number of replicas.
- */
+    /** A workload is scaled to this number of replicas. */
     record WorkloadScaled(WorkloadRef workload, int replicas) implements Hypothesis {}
 
     /**
- * The predicted result.
- * @param basedOn the store revision from which the simulation started
- * @param changes the placements that would change, sorted by workload
- */
+     * The predicted result.
+     *
+     * @param basedOn the store revision from which the simulation started
+     * @param changes the placements that would change, sorted by workload
+     */
     record Outcome(Revision basedOn, List<Change> changes) {
         public Outcome {
             changes = List.copyOf(changes);
@@ -61,10 +56,11 @@ public interface WhatIf {
     }
 
     /**
- * The predicted change to one workload's placement.
- * @param unplaced the number of replicas that would fit nowhere
- * @param reason a one-sentence summary of the decision
- */
+     * The predicted change to one workload's placement.
+     *
+     * @param unplaced the number of replicas that would fit nowhere
+     * @param reason a one-sentence summary of the decision
+     */
     record Change(
             WorkloadRef workload,
             List<ClusterReplicas> before,

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A selector of member clusters in a policy or quota. A cluster must meet all conditions, and an empty condition matches every cluster.
+ * A selector of member clusters in a policy or quota. A cluster must meet all conditions, and an
+ * empty condition matches every cluster.
+ *
  * @param fieldSelector a selector over the fields {@code provider}, {@code region} and {@code zone}
  * @param celExpressions CEL conditions that must all be true
  */
@@ -31,9 +33,7 @@ public record ClusterAffinity(
         celExpressions = Json.listOrEmpty(celExpressions);
     }
 
-    /**
- * Creates an affinity without CEL expressions.
- */
+    /** Creates an affinity without CEL expressions. */
     public ClusterAffinity(
             List<ClusterName> clusterNames,
             List<ClusterName> exclude,
@@ -42,9 +42,7 @@ public record ClusterAffinity(
         this(clusterNames, exclude, labelSelector, fieldSelector, List.of());
     }
 
-    /**
- * Returns true if the cluster meets every condition.
- */
+    /** Returns true if the cluster meets every condition. */
     public boolean allows(MemberCluster member) {
         return (clusterNames.isEmpty() || clusterNames.contains(member.name()))
                 && !exclude.contains(member.name())
@@ -54,15 +52,17 @@ public record ClusterAffinity(
     }
 
     /**
- * Evaluates the field selector. In a multi-zone cluster, a positive requirement must hold for any zone, and a negative one for all zones.
- */
+     * Evaluates the field selector. In a multi-zone cluster, a positive requirement must hold for
+     * any zone, and a negative one for all zones.
+     */
     private static boolean matchesFields(LabelSelector selector, MemberCluster member) {
         List<Map<String, String>> zoneFieldSets = fieldsPerZone(member);
         return selector.matchLabels().entrySet().stream()
                         .allMatch(label ->
                                 zoneFieldSets.stream()
-                                        .anyMatch(
-                                                zoneFields -> label.getValue().equals(zoneFields.get(label.getKey()))))
+                                        .anyMatch(zoneFields ->
+                                                label.getValue()
+                                                        .equals(zoneFields.get(label.getKey()))))
                 && selector.matchExpressions().stream()
                         .allMatch(requirement ->
                                 switch (requirement.operator()) {

@@ -27,9 +27,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A condition on a member cluster in the Common Expression Language, such as {@code cluster.labels['tier'] == 'gold' && cluster.allocatable.cpu > 64}.
- * 
- * <p>The variable {@code cluster} has {@code name}, {@code labels}, {@code provider}, {@code region}, {@code zones}, {@code taints} (their keys), {@code version} (of Kubernetes) and {@code allocatable}, in cores, bytes and whole units. An expression that fails for a cluster, for example on a missing label, is false for it. {@link ExpressionCost} bounds time and memory. Immutable and thread-safe.
+ * A condition on a member cluster in the Common Expression Language, such as {@code
+ * cluster.labels['tier'] == 'gold' && cluster.allocatable.cpu > 64}.
+ *
+ * <p>The variable {@code cluster} has {@code name}, {@code labels}, {@code provider}, {@code
+ * region}, {@code zones}, {@code taints} (their keys), {@code version} (of Kubernetes) and {@code
+ * allocatable}, in cores, bytes and whole units. An expression that fails for a cluster, for
+ * example on a missing label, is false for it. {@link ExpressionCost} bounds time and memory.
+ * Immutable and thread-safe.
+ *
  * @see <a href="https://github.com/google/cel-spec">cel-spec</a>
  */
 public final class ClusterExpression {
@@ -59,8 +65,9 @@ public final class ClusterExpression {
                     .build();
 
     /**
- * Compiled programs by source text. A program takes far more memory than its text, so stored policies keep only the text.
- */
+     * Compiled programs by source text. A program takes far more memory than its text, so stored
+     * policies keep only the text.
+     */
     private static final Cache<String, Compiled> PROGRAM_CACHE =
             CacheBuilder.newBuilder()
                     .maximumWeight(MAX_CACHED_CHARACTERS)
@@ -73,14 +80,19 @@ public final class ClusterExpression {
     private final int cost;
 
     /**
- * Compiles an expression.
- * @throws IllegalArgumentException with the position and the reason, if the text does not compile
- */
+     * Compiles an expression.
+     *
+     * @throws IllegalArgumentException with the position and the reason, if the text does not
+     *     compile
+     */
     @JsonCreator
     public ClusterExpression(String text) {
         if (text.length() > MAX_CHARACTERS) {
             throw new IllegalArgumentException(
-                    "an expression may have at most " + MAX_CHARACTERS + " characters, not " + text.length());
+                    "an expression may have at most "
+                            + MAX_CHARACTERS
+                            + " characters, not "
+                            + text.length());
         }
         this.text = text;
         this.cost = compileCached(text).cost();
@@ -139,7 +151,10 @@ public final class ClusterExpression {
                             : Optional.of(CEL.createProgram(CEL.check(parsed).getAst())));
         } catch (CelValidationException | CelEvaluationException e) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is not a valid CEL expression: " + MessageText.abbreviate(String.valueOf(e.getMessage())),
+                    "\""
+                            + text
+                            + "\" is not a valid CEL expression: "
+                            + MessageText.abbreviate(String.valueOf(e.getMessage())),
                     e);
         }
     }

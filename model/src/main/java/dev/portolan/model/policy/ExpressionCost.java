@@ -28,13 +28,12 @@ final class ExpressionCost {
     private static final Pattern REPETITION = Pattern.compile("(\\)|\\\\E)?\\{(?:\\d+,)?(\\d+),?}");
 
     /**
- * Detects patterns with non-ASCII characters or classes. Their case folding is costly in RE2/J, and labels and names are ASCII.
- */
+     * Detects patterns with non-ASCII characters or classes. Their case folding is costly in RE2/J,
+     * and labels and names are ASCII.
+     */
     private static final Pattern NON_ASCII = Pattern.compile("[^\\x00-\\x7f]|\\\\(x\\{|[pP])");
 
-    /**
- * The size of a cluster's largest list or map, and the length of its longest string.
- */
+    /** The size of a cluster's largest list or map, and the length of its longest string. */
     record InputSize(int entries, int characters) {
         static final InputSize TYPICAL = new InputSize(16, 64);
     }
@@ -90,7 +89,8 @@ final class ExpressionCost {
                             isCluster(expr, scope)
                                     ? new Size(
                                             CLUSTER_FIELDS,
-                                            new Size(collectionSize.length(), collectionSize).max(textSize))
+                                            new Size(collectionSize.length(), collectionSize)
+                                                    .max(textSize))
                                     : Size.SCALAR);
             case SELECT -> select(expr.select(), scope, evaluations);
             case CALL -> call(expr.call(), scope, evaluations);
@@ -190,8 +190,9 @@ final class ExpressionCost {
     }
 
     /**
- * Estimates a macro's loop. The standard macros add at most one element to their result in each iteration.
- */
+     * Estimates a macro's loop. The standard macros add at most one element to their result in each
+     * iteration.
+     */
     private Size comprehension(
             CelExpr.CelComprehension loop, Map<String, Size> scope, double evaluations) {
         Size range = visit(loop.iterRange(), scope, evaluations);
@@ -204,8 +205,9 @@ final class ExpressionCost {
     }
 
     /**
- * Estimates the size of a compiled regular expression. RE2 unrolls counted repetitions, so repeated groups multiply it.
- */
+     * Estimates the size of a compiled regular expression. RE2 unrolls counted repetitions, so
+     * repeated groups multiply it.
+     */
     private static double regexProgramSize(CelExpr pattern) {
         if (pattern.getKind() != CelExpr.ExprKind.Kind.CONSTANT
                 || pattern.constant().getKind() != CelConstant.Kind.STRING_VALUE

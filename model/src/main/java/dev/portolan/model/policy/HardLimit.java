@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The quota for one resource, written as in {@code spec.hard} of a Kubernetes ResourceQuota: {@code requests.cpu: "16"}. Only pod requests are counted, so {@code cpu} and {@code requests.cpu} are equivalent.
+ * The quota for one resource, written as in {@code spec.hard} of a Kubernetes ResourceQuota: {@code
+ * requests.cpu: "16"}. Only pod requests are counted, so {@code cpu} and {@code requests.cpu} are
+ * equivalent.
+ *
  * @param name the key as the user wrote it
  * @param amount the limit, in millicores for CPU and otherwise in whole units
  * @see <a href="https://kubernetes.io/docs/concepts/policy/resource-quotas/">Resource Quotas</a>
@@ -19,13 +22,15 @@ public record HardLimit(String name, long amount) {
     private static final String REQUESTS_PREFIX = "requests.";
 
     /**
- * Parses limits and sorts them by name.
- * @throws IllegalArgumentException if a resource is unsupported or its amount is invalid
- */
+     * Parses limits and sorts them by name.
+     *
+     * @throws IllegalArgumentException if a resource is unsupported or its amount is invalid
+     */
     public static List<HardLimit> parse(Map<String, String> hard) {
         List<HardLimit> limits = new ArrayList<>();
         new TreeMap<>(hard)
-                .forEach((name, amount) -> limits.add(new HardLimit(name, parseAmount(name, amount))));
+                .forEach((name, amount) ->
+                        limits.add(new HardLimit(name, parseAmount(name, amount))));
         return limits;
     }
 
@@ -33,7 +38,10 @@ public record HardLimit(String name, long amount) {
         String resource = resource(name);
         if (!isSupported(resource) || name.equals(REQUESTS_PREFIX + "pods")) {
             throw new IllegalArgumentException(
-                    name + " is not supported: use pods, requests.cpu, requests.memory, requests.ephemeral-storage, or an extended resource such as requests.nvidia.com/gpu");
+                    name
+                            + " is not supported: use pods, requests.cpu, requests.memory,"
+                            + " requests.ephemeral-storage, or an extended resource such as"
+                            + " requests.nvidia.com/gpu");
         }
         long amount = ResourceVector.parse(Map.of(resource, text)).amount(resource);
         if (amount < 0) {
@@ -50,8 +58,9 @@ public record HardLimit(String name, long amount) {
     }
 
     /**
- * Returns true for an extended resource: a domain-qualified name that is not one of ResourceQuota's keys for object counts, limits or storage classes.
- */
+     * Returns true for an extended resource: a domain-qualified name that is not one of
+     * ResourceQuota's keys for object counts, limits or storage classes.
+     */
     private static boolean isExtended(String resource) {
         return resource.indexOf('/') > 0
                 && !resource.startsWith("count/")
@@ -63,32 +72,27 @@ public record HardLimit(String name, long amount) {
         return name.startsWith(REQUESTS_PREFIX) ? name.substring(REQUESTS_PREFIX.length()) : name;
     }
 
-    /**
- * Returns the used quantity for each key of {@code hard}.
- */
+    /** Returns the used quantity for each key of {@code hard}. */
     static Map<String, String> formatUsage(Map<String, String> hard, ResourceVector used) {
         Map<String, String> amounts = new TreeMap<>();
         hard.keySet().forEach(name -> amounts.put(name, used.display(resource(name))));
         return amounts;
     }
 
-    /**
- * Returns the resource name without the prefix {@code requests.}, such as {@code cpu}.
- */
+    /** Returns the resource name without the prefix {@code requests.}, such as {@code cpu}. */
     public String resource() {
         return resource(name);
     }
 
     /**
- * Returns true if pods must declare a request for this resource, as in Kubernetes. Otherwise they would bypass the limit.
- */
+     * Returns true if pods must declare a request for this resource, as in Kubernetes. Otherwise
+     * they would bypass the limit.
+     */
     boolean requiresExplicitRequest() {
         return resource().equals("cpu") || resource().equals("memory");
     }
 
-    /**
- * Formats an amount of this resource as a quantity, such as {@code 250m} or {@code 4Gi}.
- */
+    /** Formats an amount of this resource as a quantity, such as {@code 250m} or {@code 4Gi}. */
     String format(long value) {
         return switch (resource()) {
             case "cpu" -> new Millicores(value).toString();

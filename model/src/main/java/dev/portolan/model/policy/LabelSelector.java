@@ -16,9 +16,7 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
         matchExpressions = Json.listOrEmpty(matchExpressions);
     }
 
-    /**
- * One entry of {@code matchExpressions}.
- */
+    /** One entry of {@code matchExpressions}. */
     public record Requirement(String key, Operator operator, List<String> values) {
         public Requirement {
             values = Json.listOrEmpty(values);
@@ -58,8 +56,9 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
     }
 
     /**
- * Returns the selector for messages, such as {@code app=db, tier In [web, api]}; empty if it matches everything.
- */
+     * Returns the selector for messages, such as {@code app=db, tier In [web, api]}; empty if it
+     * matches everything.
+     */
     public String display() {
         Stream<String> equalities =
                 matchLabels.entrySet().stream()
@@ -71,7 +70,9 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
                                 requirement.key()
                                         + " "
                                         + requirement.operator()
-                                        + (requirement.values().isEmpty() ? "" : " " + requirement.values()));
+                                        + (requirement.values().isEmpty()
+                                                ? ""
+                                                : " " + requirement.values()));
         return Stream.concat(equalities, expressions).collect(Collectors.joining(", "));
     }
 }

@@ -12,24 +12,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A user's rules for propagating objects to member clusters and dividing their replicas: a {@code PlacementPolicy} or a {@code ClusterPlacementPolicy}.
- * @param namespace {@link Namespace#NONE} for a ClusterPlacementPolicy; a namespaced policy selects only objects in its own namespace
+ * A user's rules for propagating objects to member clusters and dividing their replicas: a {@code
+ * PlacementPolicy} or a {@code ClusterPlacementPolicy}.
+ *
+ * @param namespace {@link Namespace#NONE} for a ClusterPlacementPolicy; a namespaced policy selects
+ *     only objects in its own namespace
  */
 public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
     public static final String KIND = "PlacementPolicy";
     public static final String CLUSTER_KIND = "ClusterPlacementPolicy";
 
     /**
- * The rules of a policy.
- * @param priority the precedence among policies that select the same object: the highest wins, then the first by name
- * @param clusterGroups the order in which the allowed clusters are filled; clusters in no group are not used. Empty to use all clusters at once
- * @param spread topology spread rules, outermost first; excludes {@code replicas.minClusters} and {@code replicas.maxClusters}
- * @param workloadAffinity the workloads to co-locate with
- * @param workloadAntiAffinity the workloads to avoid; required terms are symmetric, so those workloads also avoid this policy's
- * @param plugins the external plugins to call before scheduling
- * @param decideAgain the cluster events that trigger rescheduling
- * @param volumeAffinity whether replicas may start away from their persistent volumes
- */
+     * The rules of a policy.
+     *
+     * @param priority the precedence among policies that select the same object: the highest wins,
+     *     then the first by name
+     * @param clusterGroups the order in which the allowed clusters are filled; clusters in no group
+     *     are not used. Empty to use all clusters at once
+     * @param spread topology spread rules, outermost first; excludes {@code replicas.minClusters}
+     *     and {@code replicas.maxClusters}
+     * @param workloadAffinity the workloads to co-locate with
+     * @param workloadAntiAffinity the workloads to avoid; required terms are symmetric, so those
+     *     workloads also avoid this policy's
+     * @param plugins the external plugins to call before scheduling
+     * @param decideAgain the cluster events that trigger rescheduling
+     * @param volumeAffinity whether replicas may start away from their persistent volumes
+     */
     public record Spec(
             List<ResourceSelector> resourceSelectors,
             int priority,
@@ -46,8 +54,9 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             RescheduleTriggers decideAgain,
             VolumeAffinity volumeAffinity) {
         /**
- * The time for which replicas stay on an unreachable cluster if the policy has no matching toleration.
- */
+         * The time for which replicas stay on an unreachable cluster if the policy has no matching
+         * toleration.
+         */
         public static final Duration DEFAULT_UNREACHABLE_TOLERATION = Duration.ofMinutes(5);
 
         public Spec {
@@ -71,18 +80,20 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             volumeAffinity = volumeAffinity == null ? VolumeAffinity.Required : volumeAffinity;
             if (!spread.isEmpty() && (replicas.minClusters() > 0 || replicas.maxClusters() > 0)) {
                 throw new IllegalArgumentException(
-                        "spread cannot be combined with replicas.minClusters or maxClusters: write them as {by: cluster, minGroups: .., maxGroups: ..}");
+                        "spread cannot be combined with replicas.minClusters or maxClusters: write"
+                                + " them as {by: cluster, minGroups: .., maxGroups: ..}");
             }
         }
 
-        /**
- * Returns a copy with another replica rule and without spread rules.
- */
+        /** Returns a copy with another replica rule and without spread rules. */
         public Spec withReplicaRule(ReplicaRule rule) {
             return withReplicaRule(rule, volumeAffinity);
         }
 
-        /** Returns the policy as {@link #withReplicaRule(ReplicaRule)} does, with another volume affinity. */
+        /**
+         * Returns the policy as {@link #withReplicaRule(ReplicaRule)} does, with another volume
+         * affinity.
+         */
         public Spec withReplicaRule(ReplicaRule rule, VolumeAffinity affinity) {
             return new Spec(
                     resourceSelectors,
@@ -102,12 +113,16 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
         }
 
         /**
- * Returns the time for which replicas stay on an unreachable cluster; empty if they stay indefinitely. As in Kubernetes, the shortest toleration of {@link Taint#UNREACHABLE} applies. The default is {@link #DEFAULT_UNREACHABLE_TOLERATION}.
- */
+         * Returns the time for which replicas stay on an unreachable cluster; empty if they stay
+         * indefinitely. As in Kubernetes, the shortest toleration of {@link Taint#UNREACHABLE}
+         * applies. The default is {@link #DEFAULT_UNREACHABLE_TOLERATION}.
+         */
         public Optional<Duration> unreachableToleration() {
             Taint unreachable = new Taint(Taint.UNREACHABLE, "", Taint.Effect.NoExecute);
             List<Toleration> matching =
-                    tolerations.stream().filter(toleration -> toleration.tolerates(unreachable)).toList();
+                    tolerations.stream()
+                            .filter(toleration -> toleration.tolerates(unreachable))
+                            .toList();
             return matching.isEmpty()
                     ? Optional.of(DEFAULT_UNREACHABLE_TOLERATION)
                     : matching.stream()
@@ -117,9 +132,10 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
     }
 
     /**
- * Decodes and validates a policy.
- * @throws DocumentException if a field is invalid or exceeds a limit
- */
+     * Decodes and validates a policy.
+     *
+     * @throws DocumentException if a field is invalid or exceeds a limit
+     */
     public static PlacementPolicy read(Document document) {
         PolicyLimits.checkSize(document);
         PlacementPolicy policy =
@@ -131,30 +147,33 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
     }
 
     /**
- * Rejects a namespaced policy with a required anti-affinity to other namespaces. The rule is symmetric, so a tenant could use it to lock other tenants out of clusters.
- */
+     * Rejects a namespaced policy with a required anti-affinity to other namespaces. The rule is
+     * symmetric, so a tenant could use it to lock other tenants out of clusters.
+     */
     private void checkAntiAffinityNamespaces() {
         List<WorkloadAffinityTerm> required = spec.workloadAntiAffinity().required();
         for (int i = 0; i < required.size() && !namespace.isNone(); i++) {
             if (!required.get(i).effectiveNamespaces(namespace).equals(List.of(namespace))) {
                 throw new DocumentException(
                         "spec.workloadAntiAffinity.required[" + i + "].namespaces",
-                        "a " + KIND + " may require anti-affinity only within its own namespace, " + namespace + "; use a " + CLUSTER_KIND + " for other namespaces");
+                        "a "
+                                + KIND
+                                + " may require anti-affinity only within its own namespace, "
+                                + namespace
+                                + "; use a "
+                                + CLUSTER_KIND
+                                + " for other namespaces");
             }
         }
     }
 
-    /**
- * Returns true if the policy applies to the object.
- */
+    /** Returns true if the policy applies to the object. */
     public boolean selects(Document object) {
         return (namespace.isNone() || namespace.equals(object.namespace()))
                 && spec.resourceSelectors().stream().anyMatch(selector -> selector.matches(object));
     }
 
-    /**
- * Returns the kind and name, such as {@code PlacementPolicy boutique/web}.
- */
+    /** Returns the kind and name, such as {@code PlacementPolicy boutique/web}. */
     public String display() {
         return display(namespace, name);
     }

@@ -14,16 +14,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A federation-wide limit on the resources that a namespace's placements may reserve ({@code PlacementQuota}). All quotas of a namespace apply. A quota blocks new replicas but never evicts existing ones.
+ * A federation-wide limit on the resources that a namespace's placements may reserve ({@code
+ * PlacementQuota}). All quotas of a namespace apply. A quota blocks new replicas but never evicts
+ * existing ones.
  */
 public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     public static final String KIND = "PlacementQuota";
 
     /**
- * The limits, with the keys of a Kubernetes ResourceQuota (see {@link HardLimit}).
- * @param hard the limits on the sum over all clusters
- * @param perCluster the limits on individual clusters; the first matching entry applies
- */
+     * The limits, with the keys of a Kubernetes ResourceQuota (see {@link HardLimit}).
+     *
+     * @param hard the limits on the sum over all clusters
+     * @param perCluster the limits on individual clusters; the first matching entry applies
+     */
     public record Spec(Map<String, String> hard, List<PerCluster> perCluster) {
         public Spec {
             hard = Json.mapOrEmpty(hard);
@@ -31,14 +34,13 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
             HardLimit.parse(hard);
             if (hard.isEmpty() && perCluster.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "a quota needs limits: set hard, such as {requests.cpu: \"16\"}, or perCluster");
+                        "a quota needs limits: set hard, such as {requests.cpu: \"16\"}, or"
+                                + " perCluster");
             }
         }
     }
 
-    /**
- * Limits that apply separately to each matching cluster.
- */
+    /** Limits that apply separately to each matching cluster. */
     public record PerCluster(ClusterAffinity clusters, Map<String, String> hard) {
         public PerCluster {
             clusters = clusters == null ? ClusterAffinity.ANY : clusters;
@@ -48,11 +50,12 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     }
 
     /**
- * The usage of the quota.
- * @param hard the limits in effect when the status was computed
- * @param used the reserved amounts, with the same keys as {@code hard}
- * @param clusters the usage of each cluster that has its own limits
- */
+     * The usage of the quota.
+     *
+     * @param hard the limits in effect when the status was computed
+     * @param used the reserved amounts, with the same keys as {@code hard}
+     * @param clusters the usage of each cluster that has its own limits
+     */
     public record Status(
             Map<String, String> hard, Map<String, String> used, List<ClusterUsage> clusters) {
         public static final Status EMPTY = new Status(Map.of(), Map.of(), List.of());
@@ -64,9 +67,7 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
         }
     }
 
-    /**
- * The limits and reserved amounts on one cluster.
- */
+    /** The limits and reserved amounts on one cluster. */
     public record ClusterUsage(
             ClusterName cluster, Map<String, String> hard, Map<String, String> used) {
         public ClusterUsage {
@@ -76,17 +77,19 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     }
 
     /**
- * Decodes a PlacementQuota object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a PlacementQuota object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static PlacementQuota read(Document document) {
         return new PlacementQuota(
                 document.namespace(), document.name(), document.read(Spec.class, "spec"));
     }
 
     /**
- * Returns the limits of the first {@code perCluster} entry that matches the member; empty if none does.
- */
+     * Returns the limits of the first {@code perCluster} entry that matches the member; empty if
+     * none does.
+     */
     public Map<String, String> hardLimitsOn(MemberCluster member) {
         return spec.perCluster().stream()
                 .filter(entry -> appliesTo(entry, member))
@@ -96,16 +99,21 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     }
 
     /**
- * Returns every limit that applies to one placement: the federation-wide limits, then the per-cluster limits.
- * @param members the clusters to consider
- * @param namespaceUsage the reservations of all placements in the namespace, this one included
- * @param placementUsage the reservations of this placement
- */
+     * Returns every limit that applies to one placement: the federation-wide limits, then the
+     * per-cluster limits.
+     *
+     * @param members the clusters to consider
+     * @param namespaceUsage the reservations of all placements in the namespace, this one included
+     * @param placementUsage the reservations of this placement
+     */
     public List<QuotaLimit> limits(
-            Collection<MemberCluster> members, QuotaLimit.Reserved namespaceUsage, QuotaLimit.Reserved placementUsage) {
+            Collection<MemberCluster> members,
+            QuotaLimit.Reserved namespaceUsage,
+            QuotaLimit.Reserved placementUsage) {
         List<QuotaLimit> limits = new ArrayList<>();
         for (HardLimit hard : HardLimit.parse(spec.hard())) {
-            limits.add(limit(Optional.empty(), hard, namespaceUsage.total(), placementUsage.total()));
+            limits.add(
+                    limit(Optional.empty(), hard, namespaceUsage.total(), placementUsage.total()));
         }
         if (spec.perCluster().isEmpty()) {
             return limits;
@@ -124,8 +132,9 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     }
 
     /**
- * Returns true if the entry matches, or if its CEL expression is too costly to evaluate. The state machine calls this and must not fail.
- */
+     * Returns true if the entry matches, or if its CEL expression is too costly to evaluate. The
+     * state machine calls this and must not fail.
+     */
     private static boolean appliesTo(PerCluster entry, MemberCluster member) {
         try {
             return entry.clusters().allows(member);
@@ -135,7 +144,10 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     }
 
     private QuotaLimit limit(
-            Optional<ClusterName> cluster, HardLimit hard, ResourceVector namespaceUsage, ResourceVector placementUsage) {
+            Optional<ClusterName> cluster,
+            HardLimit hard,
+            ResourceVector namespaceUsage,
+            ResourceVector placementUsage) {
         return new QuotaLimit(
                 namespace,
                 name,
@@ -145,9 +157,7 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
                 placementUsage.amount(hard.resource()));
     }
 
-    /**
- * Computes the status from the namespace's reservations.
- */
+    /** Computes the status from the namespace's reservations. */
     public Status status(Collection<MemberCluster> members, QuotaLimit.Reserved namespaceUsage) {
         List<ClusterUsage> clusters = new ArrayList<>();
         for (MemberCluster member : members) {
@@ -157,9 +167,11 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
                         new ClusterUsage(
                                 member.name(),
                                 hard,
-                                HardLimit.formatUsage(hard, namespaceUsage.onCluster().apply(member.name()))));
+                                HardLimit.formatUsage(
+                                        hard, namespaceUsage.onCluster().apply(member.name()))));
             }
         }
-        return new Status(spec.hard(), HardLimit.formatUsage(spec.hard(), namespaceUsage.total()), clusters);
+        return new Status(
+                spec.hard(), HardLimit.formatUsage(spec.hard(), namespaceUsage.total()), clusters);
     }
 }

@@ -2,6 +2,7 @@ package dev.portolan.model.policy;
 
 /**
  * A policy's reference to an external plugin that is called before its workloads are scheduled.
+ *
  * @param name the name of the PlacementPlugin
  * @param weight the weight of the plugin's scores; 0 to use it only as a filter
  */

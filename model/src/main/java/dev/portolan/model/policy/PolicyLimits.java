@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Size and CEL cost limits that bound the scheduling work which one placement policy or quota can cause.
+ * Size and CEL cost limits that bound the scheduling work which one placement policy or quota can
+ * cause.
  */
 public final class PolicyLimits {
     private static final int MAX_SPEC_BYTES = 32 * 1024;
@@ -61,8 +62,9 @@ public final class PolicyLimits {
     }
 
     /**
- * Checks the size limits on the raw JSON. Must run before decoding, which compiles the expressions.
- */
+     * Checks the size limits on the raw JSON. Must run before decoding, which compiles the
+     * expressions.
+     */
     static void checkSize(Document object) {
         JsonNode spec = object.at("spec");
         SizeLimit.requireWeight("spec", spec, MAX_SPEC_BYTES);

@@ -9,10 +9,13 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * One limit of a {@link PlacementQuota} with its current usage, as it applies to one placement. The scheduler plans within it, and the commit rechecks it with the same arithmetic.
+ * One limit of a {@link PlacementQuota} with its current usage, as it applies to one placement. The
+ * scheduler plans within it, and the commit rechecks it with the same arithmetic.
+ *
  * @param quota the name of the PlacementQuota
  * @param cluster the cluster that is limited; empty for the sum over all clusters
- * @param used the amount reserved by all placements in the namespace, this one included; CPU is in millicores
+ * @param used the amount reserved by all placements in the namespace, this one included; CPU is in
+ *     millicores
  * @param usedByPlacement the part of {@code used} that this placement reserves
  */
 public record QuotaLimit(
@@ -26,35 +29,40 @@ public record QuotaLimit(
             Pattern.compile("\\S+ of (\\S+ \\S+(?: on \\S+)?) used by others");
 
     /**
- * The resources that placements have reserved.
- * @param total the sum over all clusters
- * @param onCluster returns the amount on one cluster
- */
+     * The resources that placements have reserved.
+     *
+     * @param total the sum over all clusters
+     * @param onCluster returns the amount on one cluster
+     */
     public record Reserved(ResourceVector total, Function<ClusterName, ResourceVector> onCluster) {}
 
     /**
- * Returns the total number of replicas that the limit allows this placement, up to {@link Integer#MAX_VALUE}.
- */
+     * Returns the total number of replicas that the limit allows this placement, up to {@link
+     * Integer#MAX_VALUE}.
+     */
     public int maxReplicas(ResourceVector podRequest) {
         long amountPerPod = podRequest.amount(hard.resource());
         if (amountPerPod <= 0) {
             return hard.requiresExplicitRequest() && podRequest.pods() > 0 ? 0 : Integer.MAX_VALUE;
         }
-        return Math.clamp((hard.amount() - (used - usedByPlacement)) / amountPerPod, 0, Integer.MAX_VALUE);
+        return Math.clamp(
+                (hard.amount() - (used - usedByPlacement)) / amountPerPod, 0, Integer.MAX_VALUE);
     }
 
-    /**
- * Returns true if the placement may replace its current reservation with {@code requested}.
- */
+    /** Returns true if the placement may replace its current reservation with {@code requested}. */
     public boolean admits(ResourceVector requested) {
         long amount = requested.amount(hard.resource());
-        return amount <= 0 ? !hard.requiresExplicitRequest() : amount <= hard.amount() - (used - usedByPlacement);
+        return amount <= 0
+                ? !hard.requiresExplicitRequest()
+                : amount <= hard.amount() - (used - usedByPlacement);
     }
 
     /**
- * Returns a message such as {@code quota compute of namespace shop: 12 of 16 cpu used by others, 6 asked for}.
- * @param requested the resources that the placement would reserve in the limit's scope
- */
+     * Returns a message such as {@code quota compute of namespace shop: 12 of 16 cpu used by
+     * others, 6 asked for}.
+     *
+     * @param requested the resources that the placement would reserve in the limit's scope
+     */
     public String rejectionMessage(ResourceVector requested) {
         String prefix = "quota " + quota + " of namespace " + namespace + ": ";
         long amount = requested.amount(hard.resource());
@@ -76,8 +84,9 @@ public record QuotaLimit(
     }
 
     /**
- * Removes the other placements' usage from a {@link #rejectionMessage}, so that the text stays the same when they change.
- */
+     * Removes the other placements' usage from a {@link #rejectionMessage}, so that the text stays
+     * the same when they change.
+     */
     public static String stripUsage(String text) {
         return USAGE_IN_MESSAGE.matcher(text).replaceAll("$1");
     }

@@ -6,14 +6,19 @@ import java.util.List;
 
 /**
  * The part of a placement policy that distributes replicas among the chosen clusters.
+ *
  * @param mode whether each cluster runs all replicas or a share of them
  * @param division the strategy for {@link Mode#Divide}
- * @param weights the weights for {@link Division#Weighted}; the first matching entry applies, and a cluster without one gets no replicas
+ * @param weights the weights for {@link Division#Weighted}; the first matching entry applies, and a
+ *     cluster without one gets no replicas
  * @param minClusters the minimum number of clusters for {@link Mode#Divide}, capacity permitting
  * @param maxClusters the maximum number of clusters; 0 for no limit
- * @param limits the replica bounds per cluster for {@link Mode#Divide}; the first matching entry applies
- * @param allOrNothing whether a workload that is not running yet stays unplaced unless all its replicas fit
- * @param avoidDisruption whether replicas stay on an eligible cluster even if moving them would improve the division or the score
+ * @param limits the replica bounds per cluster for {@link Mode#Divide}; the first matching entry
+ *     applies
+ * @param allOrNothing whether a workload that is not running yet stays unplaced unless all its
+ *     replicas fit
+ * @param avoidDisruption whether replicas stay on an eligible cluster even if moving them would
+ *     improve the division or the score
  */
 public record ReplicaRule(
         Mode mode,
@@ -27,9 +32,7 @@ public record ReplicaRule(
     public static final ReplicaRule DUPLICATE =
             new ReplicaRule(Mode.Duplicate, Division.Capacity, List.of(), 0, 0);
 
-    /**
- * Creates a rule without per-cluster bounds that allows partial placement.
- */
+    /** Creates a rule without per-cluster bounds that allows partial placement. */
     public ReplicaRule(
             Mode mode, Division division, List<Weight> weights, int minClusters, int maxClusters) {
         this(mode, division, weights, minClusters, maxClusters, List.of(), false, false);
@@ -41,27 +44,17 @@ public record ReplicaRule(
     }
 
     public enum Division {
-        /**
- * In proportion to the static weights.
- */
+        /** In proportion to the static weights. */
         Weighted,
-        /**
- * In proportion to free capacity.
- */
+        /** In proportion to free capacity. */
         Capacity,
-        /**
- * Into as few clusters as possible, best cluster first.
- */
+        /** Into as few clusters as possible, best cluster first. */
         Pack,
-        /**
- * Equally, as far as capacity allows.
- */
+        /** Equally, as far as capacity allows. */
         Even
     }
 
-    /**
- * The static weight of each matching cluster.
- */
+    /** The static weight of each matching cluster. */
     public record Weight(ClusterAffinity clusters, int weight) {
         public Weight {
             clusters = clusters == null ? ClusterAffinity.ANY : clusters;
@@ -73,16 +66,21 @@ public record ReplicaRule(
     }
 
     /**
- * The replica bounds of each matching cluster.
- * @param min the minimum; if there are too few replicas, the best clusters get theirs first
- * @param max the maximum; 0 for no limit
- */
+     * The replica bounds of each matching cluster.
+     *
+     * @param min the minimum; if there are too few replicas, the best clusters get theirs first
+     * @param max the maximum; 0 for no limit
+     */
     public record Limit(ClusterAffinity clusters, int min, int max) {
         public Limit {
             clusters = clusters == null ? ClusterAffinity.ANY : clusters;
             if (min < 0 || max < 0 || (max > 0 && min > max)) {
                 throw new IllegalArgumentException(
-                        "invalid replica limits min " + min + " and max " + max + ": neither may be negative, and min must not exceed max");
+                        "invalid replica limits min "
+                                + min
+                                + " and max "
+                                + max
+                                + ": neither may be negative, and min must not exceed max");
             }
         }
     }

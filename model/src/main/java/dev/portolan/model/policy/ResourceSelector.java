@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * A selector of the objects to which a placement policy applies.
+ *
  * @param apiVersion the objects' exact {@code apiVersion}
  * @param name the name of a single object; empty for all objects that match the other fields
  */
@@ -20,7 +21,8 @@ public record ResourceSelector(
     public ResourceSelector {
         if (apiVersion == null || kind == null) {
             throw new IllegalArgumentException(
-                    "a resource selector needs apiVersion and kind, such as apps/v1 and Deployment");
+                    "a resource selector needs apiVersion and kind, such as apps/v1 and"
+                            + " Deployment");
         }
         name = name == null ? Optional.empty() : name;
         labelSelector = labelSelector == null ? Optional.empty() : labelSelector;
@@ -30,12 +32,15 @@ public record ResourceSelector(
         return apiVersion.equals(object.apiVersion())
                 && kind.equals(object.kind())
                 && name.map(object.name()::equals).orElse(true)
-                && labelSelector.map(selector -> selector.matches(labelsNamedBy(selector, object))).orElse(true);
+                && labelSelector
+                        .map(selector -> selector.matches(labelsNamedBy(selector, object)))
+                        .orElse(true);
     }
 
     /**
- * Returns only the labels that the selector refers to. Copying all labels would cost the number of selectors times the number of labels.
- */
+     * Returns only the labels that the selector refers to. Copying all labels would cost the number
+     * of selectors times the number of labels.
+     */
     private static Map<String, String> labelsNamedBy(LabelSelector selector, Document object) {
         Map<String, String> labels = new HashMap<>();
         Consumer<String> copy =

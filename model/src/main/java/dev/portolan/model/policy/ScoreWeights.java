@@ -3,7 +3,9 @@ package dev.portolan.model.policy;
 import java.util.Optional;
 
 /**
- * A policy's non-negative weights for the scheduler's cluster scores. An empty weight means the scheduler's default.
+ * A policy's non-negative weights for the scheduler's cluster scores. An empty weight means the
+ * scheduler's default.
+ *
  * @param cost the weight of the price per core hour; 0 by default
  * @param carbon the weight of the electricity's carbon intensity; 0 by default
  */
@@ -27,9 +29,7 @@ public record ScoreWeights(
         carbon = requireNonNegative("carbon", carbon);
     }
 
-    /**
- * Creates weights that ignore cost and carbon intensity.
- */
+    /** Creates weights that ignore cost and carbon intensity. */
     public ScoreWeights(
             Optional<Double> capacity,
             Optional<Double> latency,

@@ -1,11 +1,18 @@
 package dev.portolan.model.policy;
 
 /**
- * A topology spread constraint over member clusters, in which a group is one topology domain. Each rule of a policy applies within every group of the previous rule, for example region, then zone, then cluster. The scheduler violates a rule, and reports that, rather than leave a replica unplaced.
- * @param by the topology key: {@code cluster}, {@code region}, {@code zone}, {@code provider} or a cluster label. Clusters that share a zone form one group, and a cluster without a value forms its own
+ * A topology spread constraint over member clusters, in which a group is one topology domain. Each
+ * rule of a policy applies within every group of the previous rule, for example region, then zone,
+ * then cluster. The scheduler violates a rule, and reports that, rather than leave a replica
+ * unplaced.
+ *
+ * @param by the topology key: {@code cluster}, {@code region}, {@code zone}, {@code provider} or a
+ *     cluster label. Clusters that share a zone form one group, and a cluster without a value forms
+ *     its own
  * @param minGroups the minimum number of groups to use
  * @param maxGroups the maximum number of groups to use; 0 for no limit
- * @param maxSkew the maximum number of replicas by which a group may exceed another group that has free capacity; 0 for no limit
+ * @param maxSkew the maximum number of replicas by which a group may exceed another group that has
+ *     free capacity; 0 for no limit
  */
 public record SpreadRule(String by, int minGroups, int maxGroups, int maxSkew) {
     public static final String CLUSTER = "cluster";

@@ -7,9 +7,11 @@ import java.util.Optional;
 
 /**
  * A Kubernetes toleration, which admits a workload to clusters or nodes with a matching taint.
+ *
  * @param key the taint's key; empty, with {@link Operator#Exists}, to match every key
  * @param effect the taint's effect; empty to match both effects
- * @param tolerationSeconds the time for which a {@code NoExecute} taint is tolerated; empty for no limit
+ * @param tolerationSeconds the time for which a {@code NoExecute} taint is tolerated; empty for no
+ *     limit
  */
 public record Toleration(
         String key,
@@ -42,9 +44,7 @@ public record Toleration(
                 && (operator == Operator.Exists || value.equals(taint.value()));
     }
 
-    /**
- * Returns the time for which a matching taint is tolerated; empty for no limit.
- */
+    /** Returns the time for which a matching taint is tolerated; empty for no limit. */
     public Optional<Duration> duration() {
         return tolerationSeconds.map(
                 seconds -> Duration.ofSeconds(Math.clamp(seconds, 0, MAX_SECONDS)));

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A policy's affinity or anti-affinity to other workloads, like Kubernetes' inter-pod affinity. A workload never matches itself: {@link SpreadRule} spreads its own replicas.
+ * A policy's affinity or anti-affinity to other workloads, like Kubernetes' inter-pod affinity. A
+ * workload never matches itself: {@link SpreadRule} spreads its own replicas.
+ *
  * @param required the terms that a cluster must all satisfy
  * @param preferred the terms that raise a cluster's score by their weight
  */
@@ -20,9 +22,10 @@ public record WorkloadAffinity(List<WorkloadAffinityTerm> required, List<Prefere
     }
 
     /**
- * A preferred term, with the fields of {@link WorkloadAffinityTerm} and a weight.
- * @param weight 1 to {@link #MAX_WEIGHT}
- */
+     * A preferred term, with the fields of {@link WorkloadAffinityTerm} and a weight.
+     *
+     * @param weight 1 to {@link #MAX_WEIGHT}
+     */
     public record Preference(
             int weight,
             LabelSelector labelSelector,
@@ -35,7 +38,8 @@ public record WorkloadAffinity(List<WorkloadAffinityTerm> required, List<Prefere
                 throw new IllegalArgumentException(
                         "weight must be from 1 to " + MAX_WEIGHT + ", but is " + weight);
             }
-            WorkloadAffinityTerm term = new WorkloadAffinityTerm(labelSelector, namespaces, topologyKey);
+            WorkloadAffinityTerm term =
+                    new WorkloadAffinityTerm(labelSelector, namespaces, topologyKey);
             namespaces = term.namespaces();
             topologyKey = term.topologyKey();
         }
@@ -45,9 +49,7 @@ public record WorkloadAffinity(List<WorkloadAffinityTerm> required, List<Prefere
         }
     }
 
-    /**
- * Returns the required terms followed by the preferred terms.
- */
+    /** Returns the required terms followed by the preferred terms. */
     public Stream<WorkloadAffinityTerm> terms() {
         return Stream.concat(required.stream(), preferred.stream().map(Preference::term));
     }

@@ -7,10 +7,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The counterpart of Kubernetes' {@code PodAffinityTerm}, with workloads instead of pods and clusters instead of nodes.
+ * The counterpart of Kubernetes' {@code PodAffinityTerm}, with workloads instead of pods and
+ * clusters instead of nodes.
+ *
  * @param labelSelector a selector over the labels of workload objects, not of their pods
- * @param namespaces the namespaces to search: {@link #ALL_NAMESPACES} for all, or empty for that of the workload being scheduled
- * @param topologyKey the topology domain that counts as co-located, as in {@link SpreadRule}; {@code cluster} by default
+ * @param namespaces the namespaces to search: {@link #ALL_NAMESPACES} for all, or empty for that of
+ *     the workload being scheduled
+ * @param topologyKey the topology domain that counts as co-located, as in {@link SpreadRule};
+ *     {@code cluster} by default
  */
 public record WorkloadAffinityTerm(
         LabelSelector labelSelector, List<Namespace> namespaces, String topologyKey) {
@@ -27,26 +31,27 @@ public record WorkloadAffinityTerm(
     }
 
     /**
- * Returns the namespaces to search, which may include {@link #ALL_NAMESPACES}.
- * @param ownNamespace the namespace of the workload being scheduled
- */
+     * Returns the namespaces to search, which may include {@link #ALL_NAMESPACES}.
+     *
+     * @param ownNamespace the namespace of the workload being scheduled
+     */
     public List<Namespace> effectiveNamespaces(Namespace ownNamespace) {
         return namespaces.isEmpty() ? List.of(ownNamespace) : namespaces;
     }
 
     /**
- * Returns true if the term selects a workload with this namespace and these labels.
- * @param ownNamespace the namespace of the workload being scheduled
- */
-    public boolean matches(Namespace ownNamespace, Namespace namespace, Map<String, String> labels) {
+     * Returns true if the term selects a workload with this namespace and these labels.
+     *
+     * @param ownNamespace the namespace of the workload being scheduled
+     */
+    public boolean matches(
+            Namespace ownNamespace, Namespace namespace, Map<String, String> labels) {
         List<Namespace> scope = effectiveNamespaces(ownNamespace);
         return (scope.contains(namespace) || scope.contains(ALL_NAMESPACES))
                 && labelSelector.matches(labels);
     }
 
-    /**
- * Returns the term for messages, such as {@code app=db} or {@code app=db in data}.
- */
+    /** Returns the term for messages, such as {@code app=db} or {@code app=db in data}. */
     public String display() {
         String labels = labelSelector.display();
         return (labels.isEmpty() ? "any label" : labels)

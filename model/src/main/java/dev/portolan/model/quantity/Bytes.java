@@ -3,9 +3,7 @@ package dev.portolan.model.quantity;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/**
- * An amount of memory or storage in bytes. A difference may be negative.
- */
+/** An amount of memory or storage in bytes. A difference may be negative. */
 public record Bytes(long value) implements Comparable<Bytes> {
     public static final Bytes ZERO = new Bytes(0);
     private static final String[] UNITS = {"", "Ki", "Mi", "Gi", "Ti", "Pi"};
@@ -19,9 +17,10 @@ public record Bytes(long value) implements Comparable<Bytes> {
     }
 
     /**
- * Parses a Kubernetes quantity such as {@code 512Mi}.
- * @throws IllegalArgumentException if it is invalid or too large
- */
+     * Parses a Kubernetes quantity such as {@code 512Mi}.
+     *
+     * @throws IllegalArgumentException if it is invalid or too large
+     */
     @JsonCreator
     public static Bytes parse(String quantity) {
         return new Bytes(Quantity.parseWhole(quantity));
@@ -33,8 +32,9 @@ public record Bytes(long value) implements Comparable<Bytes> {
     }
 
     /**
- * Returns the exact quantity with the largest binary suffix that divides it, such as {@code 512Mi}.
- */
+     * Returns the exact quantity with the largest binary suffix that divides it, such as {@code
+     * 512Mi}.
+     */
     @JsonValue
     @Override
     public String toString() {

@@ -3,9 +3,7 @@ package dev.portolan.model.quantity;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/**
- * An amount of CPU in thousandths of a core. A difference may be negative.
- */
+/** An amount of CPU in thousandths of a core. A difference may be negative. */
 public record Millicores(long value) implements Comparable<Millicores> {
     public static final Millicores ZERO = new Millicores(0);
 
@@ -14,9 +12,10 @@ public record Millicores(long value) implements Comparable<Millicores> {
     }
 
     /**
- * Parses a Kubernetes quantity such as {@code 250m}.
- * @throws IllegalArgumentException if it is invalid or too large
- */
+     * Parses a Kubernetes quantity such as {@code 250m}.
+     *
+     * @throws IllegalArgumentException if it is invalid or too large
+     */
     @JsonCreator
     public static Millicores parse(String quantity) {
         return new Millicores(Quantity.parseMilli(quantity));
@@ -27,9 +26,7 @@ public record Millicores(long value) implements Comparable<Millicores> {
         return Long.compare(value, other.value);
     }
 
-    /**
- * Returns the Kubernetes quantity, such as {@code 2} or {@code 250m}.
- */
+    /** Returns the Kubernetes quantity, such as {@code 2} or {@code 250m}. */
     @JsonValue
     @Override
     public String toString() {

@@ -10,9 +10,12 @@ import java.util.TreeSet;
 import java.util.function.LongBinaryOperator;
 
 /**
- * Amounts of several resources, such as a pod's requests or a node's free capacity. Its JSON form is a Kubernetes resource list. The amounts in a difference may be negative.
+ * Amounts of several resources, such as a pod's requests or a node's free capacity. Its JSON form
+ * is a Kubernetes resource list. The amounts in a difference may be negative.
+ *
  * @param pods a number of pods
- * @param extended other resources by name (GPUs, huge pages), in whole units; zero amounts are dropped
+ * @param extended other resources by name (GPUs, huge pages), in whole units; zero amounts are
+ *     dropped
  */
 public record ResourceVector(
         Millicores cpu,
@@ -29,17 +32,17 @@ public record ResourceVector(
         extended = Map.copyOf(nonZero);
     }
 
-    /**
- * Returns the requests of one pod, which include one unit of {@code pods}.
- */
+    /** Returns the requests of one pod, which include one unit of {@code pods}. */
     public static ResourceVector ofPod(Millicores cpu, Bytes memory) {
         return new ResourceVector(cpu, memory, Bytes.ZERO, 1, Map.of());
     }
 
     /**
- * Parses a Kubernetes resource list. Missing resources are zero.
- * @throws IllegalArgumentException if an amount is not a quantity; the message names the resource
- */
+     * Parses a Kubernetes resource list. Missing resources are zero.
+     *
+     * @throws IllegalArgumentException if an amount is not a quantity; the message names the
+     *     resource
+     */
     @JsonCreator
     public static ResourceVector parse(Map<String, String> resourceList) {
         Millicores cpu = Millicores.ZERO;
@@ -63,9 +66,7 @@ public record ResourceVector(
         return new ResourceVector(cpu, memory, ephemeral, pods, extended);
     }
 
-    /**
- * Returns the Kubernetes resource list, without zero amounts.
- */
+    /** Returns the Kubernetes resource list, without zero amounts. */
     @JsonValue
     public Map<String, String> toResourceList() {
         Map<String, String> resourceList = new LinkedHashMap<>();
@@ -81,7 +82,8 @@ public record ResourceVector(
         if (pods != 0) {
             resourceList.put("pods", Long.toString(pods));
         }
-        new TreeMap<>(extended).forEach((name, amount) -> resourceList.put(name, Long.toString(amount)));
+        new TreeMap<>(extended)
+                .forEach((name, amount) -> resourceList.put(name, Long.toString(amount)));
         return resourceList;
     }
 
@@ -101,16 +103,12 @@ public record ResourceVector(
         return combine(removed, (sum, term) -> sum - term).combine(added, Long::sum);
     }
 
-    /**
- * Returns the larger amount of each resource.
- */
+    /** Returns the larger amount of each resource. */
     public ResourceVector max(ResourceVector other) {
         return combine(other, Math::max);
     }
 
-    /**
- * Returns the smaller amount of each resource.
- */
+    /** Returns the smaller amount of each resource. */
     public ResourceVector min(ResourceVector other) {
         return combine(other, Math::min);
     }
@@ -136,16 +134,15 @@ public record ResourceVector(
                 scaled);
     }
 
-    /**
- * Returns true if this vector has enough of every resource that {@code request} needs.
- */
+    /** Returns true if this vector has enough of every resource that {@code request} needs. */
     public boolean covers(ResourceVector request) {
         return request.firstInsufficientResource(this).isEmpty();
     }
 
     /**
- * Returns the name of the first resource of which this request needs more than is available; an empty string if it fits.
- */
+     * Returns the name of the first resource of which this request needs more than is available; an
+     * empty string if it fits.
+     */
     public String firstInsufficientResource(ResourceVector available) {
         if (cpu.value() > 0 && cpu.value() > available.cpu.value()) {
             return "cpu";
@@ -170,13 +167,17 @@ public record ResourceVector(
     }
 
     /**
- * Returns the number of times that {@code request} fits, up to {@link Integer#MAX_VALUE}. Resources that are not requested are ignored.
- */
+     * Returns the number of times that {@code request} fits, up to {@link Integer#MAX_VALUE}.
+     * Resources that are not requested are ignored.
+     */
     public int fitCount(ResourceVector request) {
         long count = Integer.MAX_VALUE;
         count = Math.min(count, quotient(cpu.value(), request.cpu.value()));
         count = Math.min(count, quotient(memory.value(), request.memory.value()));
-        count = Math.min(count, quotient(ephemeralStorage.value(), request.ephemeralStorage.value()));
+        count =
+                Math.min(
+                        count,
+                        quotient(ephemeralStorage.value(), request.ephemeralStorage.value()));
         count = Math.min(count, quotient(pods, request.pods));
         for (Map.Entry<String, Long> entry : request.extended.entrySet()) {
             count =
@@ -187,9 +188,7 @@ public record ResourceVector(
         return (int) count;
     }
 
-    /**
- * Returns the amount of a resource by its Kubernetes name. CPU is in millicores.
- */
+    /** Returns the amount of a resource by its Kubernetes name. CPU is in millicores. */
     public long amount(String resource) {
         return switch (resource) {
             case "cpu" -> cpu.value();
@@ -200,9 +199,7 @@ public record ResourceVector(
         };
     }
 
-    /**
- * Formats the amount of a resource as a quantity, such as {@code 250m} or {@code 4Gi}.
- */
+    /** Formats the amount of a resource as a quantity, such as {@code 250m} or {@code 4Gi}. */
     public String display(String resource) {
         return switch (resource) {
             case "cpu" -> cpu.toString();

@@ -13,17 +13,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request to move workloads to better clusters, once or periodically ({@code portolan.dev/v1alpha1 Rebalance}).
+ * A request to move workloads to better clusters, once or periodically ({@code
+ * portolan.dev/v1alpha1 Rebalance}).
  */
 public record Rebalance(String name, Spec spec, Status status) {
     public static final String KIND = "Rebalance";
 
     /**
- * The disruption budget and the schedule.
- * @param replicas the maximum number of replicas in one batch (wave); the next wave starts when they are ready
- * @param waves the maximum number of waves in one run
- * @param every the delay between the end of one run and the start of the next; empty to run once
- */
+     * The disruption budget and the schedule.
+     *
+     * @param replicas the maximum number of replicas in one batch (wave); the next wave starts when
+     *     they are ready
+     * @param waves the maximum number of waves in one run
+     * @param every the delay between the end of one run and the start of the next; empty to run
+     *     once
+     */
     public record Spec(int replicas, int waves, Optional<Duration> every) {
         private static final int DEFAULT_REPLICAS = 10;
         private static final int DEFAULT_WAVES = 100;
@@ -42,27 +46,24 @@ public record Rebalance(String name, Spec spec, Status status) {
         }
     }
 
-    /**
- * The phase of a run.
- */
+    /** The phase of a run. */
     public enum Phase {
         Pending,
         Running,
         Done,
-        /**
- * The run was aborted because moved replicas did not become ready.
- */
+        /** The run was aborted because moved replicas did not become ready. */
         Stopped
     }
 
     /**
- * The progress of the latest run.
- * @param waves the number of waves started
- * @param moved the number of replicas moved
- * @param gain the improvement of the overall placement, in score points
- * @param moving the Placements of the latest wave, as {@code namespace/name}
- * @param since the time of the last phase change or the start of the latest wave
- */
+     * The progress of the latest run.
+     *
+     * @param waves the number of waves started
+     * @param moved the number of replicas moved
+     * @param gain the improvement of the overall placement, in score points
+     * @param moving the Placements of the latest wave, as {@code namespace/name}
+     * @param since the time of the last phase change or the start of the latest wave
+     */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Status(
             Phase phase,
@@ -84,9 +85,10 @@ public record Rebalance(String name, Spec spec, Status status) {
     }
 
     /**
- * Decodes a Rebalance object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a Rebalance object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static Rebalance read(Document document) {
         return new Rebalance(
                 document.name(),

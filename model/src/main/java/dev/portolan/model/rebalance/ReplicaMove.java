@@ -7,9 +7,12 @@ import java.util.Optional;
 
 /**
  * A proposed move of some of a workload's replicas to another cluster, as part of a rebalance.
+ *
  * @param from the source cluster; empty if the replicas are unplaced
- * @param gain the improvement of the objective, given all earlier moves; negative if the move only frees capacity for others
- * @param cost the disruption of the move in points of the objective, which is the loss in the stability score
+ * @param gain the improvement of the objective, given all earlier moves; negative if the move only
+ *     frees capacity for others
+ * @param cost the disruption of the move in points of the objective, which is the loss in the
+ *     stability score
  */
 public record ReplicaMove(
         WorkloadRef workload,

@@ -9,6 +9,7 @@ import java.util.List;
 
 /**
  * A Kubernetes status condition.
+ *
  * @param status {@code True}, {@code False} or {@code Unknown}
  * @param reason one word in CamelCase
  * @param message a human-readable sentence
@@ -28,8 +29,9 @@ public record Condition(
     }
 
     /**
- * Returns a copy of {@code conditions} in which this condition replaces the one of its type. The old transition time is kept if the status is unchanged.
- */
+     * Returns a copy of {@code conditions} in which this condition replaces the one of its type.
+     * The old transition time is kept if the status is unchanged.
+     */
     public List<Condition> mergeInto(List<Condition> conditions) {
         List<Condition> merged = new ArrayList<>();
         Condition updated = this;
@@ -37,7 +39,9 @@ public record Condition(
             if (!condition.type().equals(type)) {
                 merged.add(condition);
             } else if (condition.status().equals(status)) {
-                updated = new Condition(type, status, reason, message, condition.lastTransitionTime());
+                updated =
+                        new Condition(
+                                type, status, reason, message, condition.lastTransitionTime());
             }
         }
         merged.add(updated);

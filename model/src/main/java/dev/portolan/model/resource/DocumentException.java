@@ -1,7 +1,8 @@
 package dev.portolan.model.resource;
 
 /**
- * A JSON document is malformed or does not match the expected type. The message names the field and the problem.
+ * A JSON document is malformed or does not match the expected type. The message names the field and
+ * the problem.
  */
 public final class DocumentException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -15,22 +16,19 @@ public final class DocumentException extends RuntimeException {
     }
 
     /**
- * Returns the field's path, such as {@code spec.replicas.mode}; empty if the problem concerns the whole document.
- */
+     * Returns the field's path, such as {@code spec.replicas.mode}; empty if the problem concerns
+     * the whole document.
+     */
     public String field() {
         return field;
     }
 
-    /**
- * Returns the message without the field's path.
- */
+    /** Returns the message without the field's path. */
     public String problem() {
         return problem;
     }
 
-    /**
- * Returns the exception with {@code parent} prepended to the field's path.
- */
+    /** Returns the exception with {@code parent} prepended to the field's path. */
     DocumentException withPathPrefix(String parent) {
         if (parent.isEmpty()) {
             return this;

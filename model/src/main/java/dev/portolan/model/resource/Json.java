@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/**
- * The shared Jackson codec that converts between model records and JSON. Thread-safe.
- */
+/** The shared Jackson codec that converts between model records and JSON. Thread-safe. */
 public final class Json {
     private static final JsonMapper MAPPER =
             JsonMapper.builder(
@@ -44,38 +42,31 @@ public final class Json {
 
     private Json() {}
 
-    /**
- * Returns the shared mapper, which must not be reconfigured.
- */
+    /** Returns the shared mapper, which must not be reconfigured. */
     public static JsonMapper mapper() {
         return MAPPER;
     }
 
-    /**
- * Encodes a value as a document.
- */
+    /** Encodes a value as a document. */
     public static Document document(Object value) {
         return Document.wrap(tree(value));
     }
 
-    /**
- * Encodes a value as a new tree that the caller may modify.
- */
+    /** Encodes a value as a new tree that the caller may modify. */
     public static ObjectNode tree(Object value) {
         return MAPPER.valueToTree(value);
     }
 
-    /**
- * Encodes a list as a new array node that the caller may modify.
- */
+    /** Encodes a list as a new array node that the caller may modify. */
     public static JsonNode array(List<?> values) {
         return MAPPER.valueToTree(values);
     }
 
     /**
- * Decodes a tree. A missing node is treated as an empty object.
- * @throws DocumentException if a field is invalid
- */
+     * Decodes a tree. A missing node is treated as an empty object.
+     *
+     * @throws DocumentException if a field is invalid
+     */
     public static <T> T read(JsonNode node, Class<T> type) {
         return read(
                 type,
@@ -84,16 +75,12 @@ public final class Json {
                                 node.isMissingNode() ? MAPPER.createObjectNode() : node, type));
     }
 
-    /**
- * Decodes UTF-8 JSON, like {@link #read(JsonNode, Class)}.
- */
+    /** Decodes UTF-8 JSON, like {@link #read(JsonNode, Class)}. */
     static <T> T read(byte[] json, Class<T> type) {
         return read(type, () -> MAPPER.readValue(json, type));
     }
 
-    /**
- * A Jackson call whose exceptions are translated to {@link DocumentException}.
- */
+    /** A Jackson call whose exceptions are translated to {@link DocumentException}. */
     private interface Decoder<T> {
         @Nullable T read() throws IOException;
     }
@@ -115,15 +102,17 @@ public final class Json {
     }
 
     /**
- * Returns an immutable copy, or an empty list for null. Record constructors use it for absent JSON fields.
- */
+     * Returns an immutable copy, or an empty list for null. Record constructors use it for absent
+     * JSON fields.
+     */
     public static <T> List<T> listOrEmpty(@Nullable List<T> list) {
         return list == null ? List.of() : List.copyOf(list);
     }
 
     /**
- * Returns an immutable copy, or an empty map for null. Record constructors use it for absent JSON fields.
- */
+     * Returns an immutable copy, or an empty map for null. Record constructors use it for absent
+     * JSON fields.
+     */
     public static <K, V> Map<K, V> mapOrEmpty(@Nullable Map<K, V> map) {
         return map == null ? Map.of() : ImmutableCopy.of(map);
     }

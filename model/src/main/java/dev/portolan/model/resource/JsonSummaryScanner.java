@@ -6,12 +6,11 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A single-use scanner that computes the {@link JsonSummary} of compact JSON in one pass, without building a tree. Each {@code scan} method consumes input and returns its hash.
+ * A single-use scanner that computes the {@link JsonSummary} of compact JSON in one pass, without
+ * building a tree. Each {@code scan} method consumes input and returns its hash.
  */
 final class JsonSummaryScanner {
-    /**
- * The same nesting limit as Jackson's parser.
- */
+    /** The same nesting limit as Jackson's parser. */
     private static final int MAX_DEPTH = 1000;
 
     private static final VarHandle LONG_VIEW =
@@ -19,9 +18,7 @@ final class JsonSummaryScanner {
     private static final long LOW_BITS = 0x0101010101010101L;
     private static final long HIGH_BITS = 0x8080808080808080L;
 
-    /**
- * The number of decimal digits that always fit in a long.
- */
+    /** The number of decimal digits that always fit in a long. */
     private static final int MAX_LONG_DIGITS = 18;
 
     // Hash seeds, one for each JSON type.
@@ -73,9 +70,7 @@ final class JsonSummaryScanner {
         };
     }
 
-    /**
- * Hashes an object as the sum over its fields, so that their order does not matter.
- */
+    /** Hashes an object as the sum over its fields, so that their order does not matter. */
     private int scanObject() {
         enterContainer();
         int sum = OBJECT_SEED;
@@ -113,9 +108,7 @@ final class JsonSummaryScanner {
         }
     }
 
-/**
- * Consumes a comma or the closing bracket, and returns true for a comma.
- */
+    /** Consumes a comma or the closing bracket, and returns true for a comma. */
     private boolean consumeSeparator(char closingBracket) {
         byte found = json[position++];
         if (found != ',' && found != closingBracket) {
@@ -135,9 +128,7 @@ final class JsonSummaryScanner {
         return fingerprint;
     }
 
-    /**
- * Consumes a string and returns the {@link String#hashCode} of its decoded value.
- */
+    /** Consumes a string and returns the {@link String#hashCode} of its decoded value. */
     private int scanString() {
         expect('"');
         int hash = 0;
@@ -153,13 +144,16 @@ final class JsonSummaryScanner {
             if (codeUnit == '"') {
                 return hash;
             }
-            hash = codeUnit == '\\' ? addCodeUnit(hash, readEscape()) : scanMultiByte(hash, codeUnit);
+            hash =
+                    codeUnit == '\\'
+                            ? addCodeUnit(hash, readEscape())
+                            : scanMultiByte(hash, codeUnit);
         }
     }
 
     /**
- * Hashes eight bytes at a time, until they contain a quote, a backslash or a non-ASCII byte.
- */
+     * Hashes eight bytes at a time, until they contain a quote, a backslash or a non-ASCII byte.
+     */
     private int scanAsciiWords(int initialHash) {
         int hash = initialHash;
         int offset = position;
@@ -185,9 +179,7 @@ final class JsonSummaryScanner {
         return hash;
     }
 
-    /**
- * Returns a non-zero value if any byte of the word equals {@code expected}.
- */
+    /** Returns a non-zero value if any byte of the word equals {@code expected}. */
     private static long matchByte(long word, char expected) {
         long zeroWhereFound = word ^ (LOW_BITS * expected);
         return (zeroWhereFound - LOW_BITS) & ~zeroWhereFound & HIGH_BITS;
@@ -222,11 +214,20 @@ final class JsonSummaryScanner {
             return addCodeUnit(hash, ((leadByte & 0x1F) << 6) | readContinuationByte());
         }
         if ((leadByte & 0xF0) == 0xE0) {
-            return addCodeUnit(hash, ((leadByte & 0x0F) << 12) | (readContinuationByte() << 6) | readContinuationByte());
+            return addCodeUnit(
+                    hash,
+                    ((leadByte & 0x0F) << 12)
+                            | (readContinuationByte() << 6)
+                            | readContinuationByte());
         }
-        int codePoint = ((leadByte & 0x07) << 18) | (readContinuationByte() << 12) | (readContinuationByte() << 6) | readContinuationByte();
+        int codePoint =
+                ((leadByte & 0x07) << 18)
+                        | (readContinuationByte() << 12)
+                        | (readContinuationByte() << 6)
+                        | readContinuationByte();
         return addCodeUnit(
-                addCodeUnit(hash, Character.highSurrogate(codePoint)), Character.lowSurrogate(codePoint));
+                addCodeUnit(hash, Character.highSurrogate(codePoint)),
+                Character.lowSurrogate(codePoint));
     }
 
     private int readContinuationByte() {

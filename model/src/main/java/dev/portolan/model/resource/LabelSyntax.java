@@ -3,7 +3,8 @@ package dev.portolan.model.resource;
 import java.util.regex.Pattern;
 
 /**
- * The syntax of Kubernetes label keys and values. Annotation keys have the same syntax; annotation values are unrestricted.
+ * The syntax of Kubernetes label keys and values. Annotation keys have the same syntax; annotation
+ * values are unrestricted.
  */
 public final class LabelSyntax {
     private static final int MAX_PREFIX_LENGTH = 253;
@@ -17,9 +18,7 @@ public final class LabelSyntax {
 
     private LabelSyntax() {}
 
-    /**
- * Returns true for a valid key, such as {@code tier} or {@code example.com/tier}.
- */
+    /** Returns true for a valid key, such as {@code tier} or {@code example.com/tier}. */
     public static boolean isKey(String key) {
         // Check the length first, because the pattern recurses once for every dot.
         return key.length() <= MAX_KEY_LENGTH

@@ -7,16 +7,15 @@ public final class MessageText {
 
     private MessageText() {}
 
-    /**
- * Truncates a message to 2,048 characters.
- */
+    /** Truncates a message to 2,048 characters. */
     public static String abbreviate(String message) {
         return abbreviate(message, MAX_CHARACTERS);
     }
 
     /**
- * Truncates a message to {@code maxCharacters}, including the ellipsis, without splitting a code point.
- */
+     * Truncates a message to {@code maxCharacters}, including the ellipsis, without splitting a
+     * code point.
+     */
     public static String abbreviate(String message, int maxCharacters) {
         if (message.length() <= maxCharacters) {
             return message;

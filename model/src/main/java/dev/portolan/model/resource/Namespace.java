@@ -5,16 +5,12 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The name of a Kubernetes namespace, or {@link #NONE} for cluster-scoped objects.
- */
+/** The name of a Kubernetes namespace, or {@link #NONE} for cluster-scoped objects. */
 public record Namespace(@JsonValue String name) implements Comparable<Namespace> {
     /** The namespace of cluster-scoped objects. */
     public static final Namespace NONE = new Namespace("");
 
-    /**
- * Portolan's own namespace, which is never propagated to member clusters.
- */
+    /** Portolan's own namespace, which is never propagated to member clusters. */
     public static final Namespace SYSTEM = new Namespace("portolan-system");
 
     @JsonCreator
@@ -22,9 +18,7 @@ public record Namespace(@JsonValue String name) implements Comparable<Namespace>
         return name.isEmpty() ? NONE : new Namespace(name);
     }
 
-    /**
- * Returns true for the cluster scope.
- */
+    /** Returns true for the cluster scope. */
     public boolean isNone() {
         return name.isEmpty();
     }
@@ -40,8 +34,9 @@ public record Namespace(@JsonValue String name) implements Comparable<Namespace>
     }
 
     /**
- * Compares by name. Handwritten because the DNS server calls it from the first query on, and the JIT compiles it sooner than a record's generated method.
- */
+     * Compares by name. Handwritten because the DNS server calls it from the first query on, and
+     * the JIT compiles it sooner than a record's generated method.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Namespace namespace && namespace.name.equals(name);

@@ -8,7 +8,9 @@ import java.lang.ref.WeakReference;
 import java.util.Arrays;
 
 /**
- * A document backed by serialized JSON, used for stored objects. A tree takes several times the memory of its text, and most control nodes never read most objects. So the tree is parsed on demand and cached only in a weak reference.
+ * A document backed by serialized JSON, used for stored objects. A tree takes several times the
+ * memory of its text, and most control nodes never read most objects. So the tree is parsed on
+ * demand and cached only in a weak reference.
  */
 final class PackedDocument extends Document {
     private final byte[] json;
@@ -16,9 +18,7 @@ final class PackedDocument extends Document {
     private final int fingerprint;
     private final int valueCount;
 
-    /**
- * The cached tree. Volatile for safe publication, because tree nodes have non-final fields.
- */
+    /** The cached tree. Volatile for safe publication, because tree nodes have non-final fields. */
     private volatile @Nullable WeakReference<ObjectNode> tree;
 
     PackedDocument(byte[] json) {
@@ -40,12 +40,12 @@ final class PackedDocument extends Document {
         return parsed;
     }
 
-    /**
- * Decodes a whole document directly from the bytes, unless a tree is cached.
- */
+    /** Decodes a whole document directly from the bytes, unless a tree is cached. */
     @Override
     public <T> T read(Class<T> type, String... path) {
-        return path.length == 0 && cachedTree() == null ? Json.read(json, type) : super.read(type, path);
+        return path.length == 0 && cachedTree() == null
+                ? Json.read(json, type)
+                : super.read(type, path);
     }
 
     @Override

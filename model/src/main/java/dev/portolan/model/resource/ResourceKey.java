@@ -1,13 +1,12 @@
 package dev.portolan.model.resource;
 
 /**
- * The unique key of a stored object. Keys sort by type, namespace and name, which is the order of list results.
+ * The unique key of a stored object. Keys sort by type, namespace and name, which is the order of
+ * list results.
  */
 public record ResourceKey(ResourceType type, Namespace namespace, String name)
         implements Comparable<ResourceKey> {
-    /**
- * Returns the key of a cluster-scoped object.
- */
+    /** Returns the key of a cluster-scoped object. */
     public static ResourceKey of(ResourceType type, String name) {
         return new ResourceKey(type, Namespace.NONE, name);
     }

@@ -1,7 +1,9 @@
 package dev.portolan.model.resource;
 
 /**
- * The type of a stored object, like Kubernetes' {@code GroupResource}: an API group ({@code ""} for the core group) and a plural name. It has no version, because every stored object keeps its own apiVersion.
+ * The type of a stored object, like Kubernetes' {@code GroupResource}: an API group ({@code ""} for
+ * the core group) and a plural name. It has no version, because every stored object keeps its own
+ * apiVersion.
  */
 public record ResourceType(String group, String plural) implements Comparable<ResourceType> {
     public static final String PORTOLAN_GROUP = "portolan.dev";
@@ -73,8 +75,9 @@ public record ResourceType(String group, String plural) implements Comparable<Re
             new ResourceType("externaldns.k8s.io", "dnsendpoints");
 
     /**
- * Exists only in member clusters, where it gives the agent its replication role for one group of volumes.
- */
+     * Exists only in member clusters, where it gives the agent its replication role for one group
+     * of volumes.
+     */
     public static final ResourceType VOLUME_GROUPS =
             new ResourceType(PORTOLAN_GROUP, "volumegroups");
 
@@ -100,8 +103,9 @@ public record ResourceType(String group, String plural) implements Comparable<Re
     }
 
     /**
- * Returns the name as kubectl prints it: {@code deployments.apps}, or {@code services} for the core group.
- */
+     * Returns the name as kubectl prints it: {@code deployments.apps}, or {@code services} for the
+     * core group.
+     */
     @Override
     public String toString() {
         return group.isEmpty() ? plural : plural + "." + group;

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * A position in the store's history, which increases by one for every changed object. It serves as the Kubernetes resourceVersion, the basis of scheduling plans and the DNS zone serial. It is distinct from the Raft log index and term.
+ * A position in the store's history, which increases by one for every changed object. It serves as
+ * the Kubernetes resourceVersion, the basis of scheduling plans and the DNS zone serial. It is
+ * distinct from the Raft log index and term.
  */
 public record Revision(long value) implements Comparable<Revision> {
-    /**
- * The revision before the first change.
- */
+    /** The revision before the first change. */
     public static final Revision ZERO = new Revision(0);
 
     public Revision {
@@ -19,9 +19,10 @@ public record Revision(long value) implements Comparable<Revision> {
     }
 
     /**
- * Parses a resourceVersion.
- * @throws IllegalArgumentException if it is not a non-negative integer
- */
+     * Parses a resourceVersion.
+     *
+     * @throws IllegalArgumentException if it is not a non-negative integer
+     */
     @JsonCreator
     public static Revision parse(String resourceVersion) {
         try {

@@ -3,7 +3,8 @@ package dev.portolan.model.resource;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * Size checks for the parts of an API object that the control loops process, which bound the work that one object can cause.
+ * Size checks for the parts of an API object that the control loops process, which bound the work
+ * that one object can cause.
  */
 public final class SizeLimit {
     private SizeLimit() {}

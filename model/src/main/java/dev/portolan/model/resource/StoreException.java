@@ -1,36 +1,22 @@
 package dev.portolan.model.resource;
 
-/**
- * A failed or timed-out operation of the {@link ResourceStore}.
- */
+/** A failed or timed-out operation of the {@link ResourceStore}. */
 public final class StoreException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /**
- * The cause of the failure, which determines whether a retry is safe.
- */
+    /** The cause of the failure, which determines whether a retry is safe. */
     public enum Reason {
-        /**
- * No leader or quorum was available in time. The operation had no effect.
- */
+        /** No leader or quorum was available in time. The operation had no effect. */
         UNAVAILABLE,
-        /**
- * A write timed out and may or may not take effect. Check the state before retrying it.
- */
+        /** A write timed out and may or may not take effect. Check the state before retrying it. */
         AMBIGUOUS,
-        /**
- * The requested revision has been compacted (HTTP 410).
- */
+        /** The requested revision has been compacted (HTTP 410). */
         EXPIRED,
-        /**
- * The write exceeds the store's maximum size.
- */
+        /** The write exceeds the store's maximum size. */
         TOO_LARGE,
         /** The store is closed. */
         CLOSED,
-        /**
- * The write would exceed a storage limit and had no effect.
- */
+        /** The write would exceed a storage limit and had no effect. */
         QUOTA_EXCEEDED
     }
 

@@ -1,14 +1,14 @@
 package dev.portolan.model.resource;
 
 /**
- * One version of an object in the store. The content omits {@code metadata.resourceVersion}, which {@link #render()} fills in from the revision.
+ * One version of an object in the store. The content omits {@code metadata.resourceVersion}, which
+ * {@link #render()} fills in from the revision.
+ *
  * @param created the revision at which the object was created
  * @param revision the revision of its last change
  */
 public record StoredObject(ResourceKey key, Revision created, Revision revision, Document content) {
-    /**
- * Returns the content with its resourceVersion, as API clients see it.
- */
+    /** Returns the content with its resourceVersion, as API clients see it. */
     public Document render() {
         return content.edit(
                 root -> root.withObject("/metadata").put("resourceVersion", revision.toString()));

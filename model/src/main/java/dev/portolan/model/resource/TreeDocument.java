@@ -4,14 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * A document backed by a Jackson tree, used for objects that were built, edited or parsed in this process.
+ * A document backed by a Jackson tree, used for objects that were built, edited or parsed in this
+ * process.
  */
 final class TreeDocument extends Document {
     private final ObjectNode root;
 
-    /**
- * The cached size; zero until it is first computed.
- */
+    /** The cached size; zero until it is first computed. */
     private volatile long memoryBytes;
 
     TreeDocument(ObjectNode root) {

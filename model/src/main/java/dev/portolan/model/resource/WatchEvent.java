@@ -3,10 +3,14 @@ package dev.portolan.model.resource;
 import java.util.Optional;
 
 /**
- * A change to one stored object. Events arrive in revision order, and all watchers share the same instance.
- * @param revision the revision of the change; for a deletion, it is later than that of {@code object}
+ * A change to one stored object. Events arrive in revision order, and all watchers share the same
+ * instance.
+ *
+ * @param revision the revision of the change; for a deletion, it is later than that of {@code
+ *     object}
  * @param object the new state, or the last state of a deleted object
- * @param previous the state before the change, so that a filtered watch can detect objects that start or stop matching
+ * @param previous the state before the change, so that a filtered watch can detect objects that
+ *     start or stop matching
  */
 public record WatchEvent(
         Type type, Revision revision, StoredObject object, Optional<StoredObject> previous) {

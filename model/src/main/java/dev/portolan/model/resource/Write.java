@@ -3,7 +3,8 @@ package dev.portolan.model.resource;
 import java.util.Optional;
 
 /**
- * One operation in a transaction of the {@link ResourceStore}. The content never includes a resourceVersion.
+ * One operation in a transaction of the {@link ResourceStore}. The content never includes a
+ * resourceVersion.
  */
 public sealed interface Write {
     ResourceKey key();
@@ -12,14 +13,16 @@ public sealed interface Write {
     record Create(ResourceKey key, Document content) implements Write {}
 
     /**
- * Replaces an existing object. If {@code expected} is present, the object must be at that revision.
- */
+     * Replaces an existing object. If {@code expected} is present, the object must be at that
+     * revision.
+     */
     record Update(ResourceKey key, Document content, Optional<Revision> expected)
             implements Write {}
 
     /**
- * Deletes an existing object. If {@code expected} is present, the object must be at that revision.
- */
+     * Deletes an existing object. If {@code expected} is present, the object must be at that
+     * revision.
+     */
     record Delete(ResourceKey key, Optional<Revision> expected) implements Write {}
 
     static Write create(ResourceKey key, Document content) {

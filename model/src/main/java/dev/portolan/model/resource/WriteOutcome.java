@@ -3,7 +3,8 @@ package dev.portolan.model.resource;
 import java.util.List;
 
 /**
- * The result of a store transaction. Every result except {@link Written} means that nothing changed.
+ * The result of a store transaction. Every result except {@link Written} means that nothing
+ * changed.
  */
 public sealed interface WriteOutcome {
     /**
@@ -18,9 +19,7 @@ public sealed interface WriteOutcome {
             objects = List.copyOf(objects);
         }
 
-        /**
- * Returns the object of a transaction that had exactly one write.
- */
+        /** Returns the object of a transaction that had exactly one write. */
         public StoredObject singleObject() {
             if (objects.size() != 1) {
                 throw new IllegalStateException("expected one object, found " + objects.size());
@@ -29,14 +28,10 @@ public sealed interface WriteOutcome {
         }
     }
 
-    /**
- * A create failed because the object exists.
- */
+    /** A create failed because the object exists. */
     record AlreadyExists(StoredObject existing) implements WriteOutcome {}
 
-    /**
- * An update or delete failed because the object does not exist.
- */
+    /** An update or delete failed because the object does not exist. */
     record NotFound(ResourceKey key) implements WriteOutcome {}
 
     /** The object is not at the expected revision. */

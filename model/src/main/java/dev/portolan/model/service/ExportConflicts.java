@@ -22,30 +22,43 @@ public final class ExportConflicts {
     private ExportConflicts() {}
 
     /**
- * One member cluster's export of the service.
- * @param since the creation time of the export
- * @param firstSeen the revision at which the federation first saw the service in that member; breaks ties between equally old exports
- */
+     * One member cluster's export of the service.
+     *
+     * @param since the creation time of the export
+     * @param firstSeen the revision at which the federation first saw the service in that member;
+     *     breaks ties between equally old exports
+     */
     public record Export(Instant since, Revision firstSeen, MemberService.Spec spec) {
         /**
- * Returns a member's export of a service; empty if the service is not exported or has no addresses. A ServiceExport in the control cluster applies to all members, and one in a member applies only there.
- * @param federationExportTime the creation time of the control cluster's ServiceExport, if there is one
- */
+         * Returns a member's export of a service; empty if the service is not exported or has no
+         * addresses. A ServiceExport in the control cluster applies to all members, and one in a
+         * member applies only there.
+         *
+         * @param federationExportTime the creation time of the control cluster's ServiceExport, if
+         *     there is one
+         */
         public static Optional<Export> of(
-                Optional<Instant> federationExportTime, Revision firstSeen, MemberService.Spec spec) {
+                Optional<Instant> federationExportTime,
+                Revision firstSeen,
+                MemberService.Spec spec) {
             return spec.hasAddresses()
-                    ? earliestExportTime(federationExportTime, spec.exportedAt()).map(since -> new Export(since, firstSeen, spec))
+                    ? earliestExportTime(federationExportTime, spec.exportedAt())
+                            .map(since -> new Export(since, firstSeen, spec))
                     : Optional.empty();
         }
 
         /**
- * Returns the earlier creation time of the control cluster's and the member's ServiceExport; empty if neither exists.
- */
-        public static Optional<Instant> earliestExportTime(Optional<Instant> federationExportTime, Optional<Instant> memberExportTime) {
+         * Returns the earlier creation time of the control cluster's and the member's
+         * ServiceExport; empty if neither exists.
+         */
+        public static Optional<Instant> earliestExportTime(
+                Optional<Instant> federationExportTime, Optional<Instant> memberExportTime) {
             if (federationExportTime.isEmpty() || memberExportTime.isEmpty()) {
                 return federationExportTime.isEmpty() ? memberExportTime : federationExportTime;
             }
-            return federationExportTime.get().isAfter(memberExportTime.get()) ? memberExportTime : federationExportTime;
+            return federationExportTime.get().isAfter(memberExportTime.get())
+                    ? memberExportTime
+                    : federationExportTime;
         }
 
         public ClusterName cluster() {
@@ -72,26 +85,30 @@ public final class ExportConflicts {
         }
 
         /**
- * Returns the reason of the Conflict condition, as the Multi-Cluster Services API defines it.
- */
+         * Returns the reason of the Conflict condition, as the Multi-Cluster Services API defines
+         * it.
+         */
         public String reason() {
             return reason;
         }
     }
 
     /**
- * An export that differs from an older one.
- * @param cluster the newer export's member
- * @param oldest the member whose export wins
- * @param message a description of the difference and of the value that is served
- */
+     * An export that differs from an older one.
+     *
+     * @param cluster the newer export's member
+     * @param oldest the member whose export wins
+     * @param message a description of the difference and of the value that is served
+     */
     public record Conflict(ClusterName cluster, ClusterName oldest, Field field, String message) {}
 
     /**
- * The merged service, and the conflicts between its exports.
- * @param sessionAffinitySeconds the timeout of ClientIP session affinity; empty without affinity
- * @param metadata the labels and annotations for the ServiceImports
- */
+     * The merged service, and the conflicts between its exports.
+     *
+     * @param sessionAffinitySeconds the timeout of ClientIP session affinity; empty without
+     *     affinity
+     * @param metadata the labels and annotations for the ServiceImports
+     */
     public record Resolution(
             boolean headless,
             List<ServicePort> ports,
@@ -105,11 +122,13 @@ public final class ExportConflicts {
         }
 
         /**
- * Returns true if a member's export is ignored because its type differs from the oldest export's.
- */
+         * Returns true if a member's export is ignored because its type differs from the oldest
+         * export's.
+         */
         public boolean excludes(ClusterName cluster) {
             return conflicts.stream()
-                    .anyMatch(conflict -> conflict.field() == Field.TYPE && conflict.cluster().equals(cluster));
+                    .anyMatch(conflict ->
+                            conflict.field() == Field.TYPE && conflict.cluster().equals(cluster));
         }
 
         /**
@@ -137,9 +156,10 @@ public final class ExportConflicts {
     }
 
     /**
- * Merges the exports of one service.
- * @throws IllegalArgumentException if the list is empty
- */
+     * Merges the exports of one service.
+     *
+     * @throws IllegalArgumentException if the list is empty
+     */
     public static Resolution resolve(List<Export> exports) {
         if (exports.isEmpty()) {
             throw new IllegalArgumentException("cannot resolve a service without exports");
@@ -173,11 +193,13 @@ public final class ExportConflicts {
     }
 
     /**
- * Adds the ports whose name and number are both new. Kubernetes rejects a Service in which either occurs twice.
- */
+     * Adds the ports whose name and number are both new. Kubernetes rejects a Service in which
+     * either occurs twice.
+     */
     private static void mergePorts(Export export, List<ServicePort> merged) {
         for (ServicePort port : export.spec().ports()) {
-            if (port.findSameName(merged).isEmpty() && merged.stream().noneMatch(port::hasSameNumberAndProtocol)) {
+            if (port.findSameName(merged).isEmpty()
+                    && merged.stream().noneMatch(port::hasSameNumberAndProtocol)) {
                 merged.add(port);
             }
         }
@@ -194,7 +216,9 @@ public final class ExportConflicts {
         return Stream.of(
                         new Property(Field.PORTS, "the ports are", ExportConflicts::ports),
                         new Property(
-                                bothHaveAffinity ? Field.SESSION_AFFINITY_CONFIG : Field.SESSION_AFFINITY,
+                                bothHaveAffinity
+                                        ? Field.SESSION_AFFINITY_CONFIG
+                                        : Field.SESSION_AFFINITY,
                                 "the session affinity is",
                                 ExportConflicts::affinity),
                         new Property(
@@ -260,8 +284,9 @@ public final class ExportConflicts {
     }
 
     /**
- * Returns the session affinity timeout. Affinity needs a virtual IP, so it does not apply to a headless service.
- */
+     * Returns the session affinity timeout. Affinity needs a virtual IP, so it does not apply to a
+     * headless service.
+     */
     private static Optional<Integer> affinitySeconds(MemberService.Spec spec) {
         return spec.headless() ? Optional.empty() : spec.sessionAffinitySeconds();
     }

@@ -21,8 +21,8 @@ public record ExportedMetadata(Map<String, String> labels, Map<String, String> a
     private static final String RESERVED_PREFIX = "portolan.dev/";
 
     /**
- * Limits each map, because every entry is copied into every member's report and every import.
- */
+     * Limits each map, because every entry is copied into every member's report and every import.
+     */
     private static final int MAX_ENTRIES = 64;
 
     private static final int MAX_VALUE_CHARACTERS = 4_096;
@@ -38,15 +38,16 @@ public record ExportedMetadata(Map<String, String> labels, Map<String, String> a
      */
     public static ExportedMetadata of(Document export) {
         return new ExportedMetadata(
-                filter(labels(export), (key, value) -> isAllowedKey(key) && LabelSyntax.isValue(value)),
+                filter(
+                        labels(export),
+                        (key, value) -> isAllowedKey(key) && LabelSyntax.isValue(value)),
                 filter(
                         annotations(export),
-                        (key, value) -> isAllowedKey(key) && value.length() <= MAX_VALUE_CHARACTERS));
+                        (key, value) ->
+                                isAllowedKey(key) && value.length() <= MAX_VALUE_CHARACTERS));
     }
 
-    /**
- * Describes the labels and annotations that {@link #of} drops, for a status message.
- */
+    /** Describes the labels and annotations that {@link #of} drops, for a status message. */
     public static List<String> rejectedEntries(Document export) {
         List<String> rejected = new ArrayList<>();
         for (String field : List.of("exportedLabels", "exportedAnnotations")) {
@@ -93,15 +94,14 @@ public record ExportedMetadata(Map<String, String> labels, Map<String, String> a
         return accepted;
     }
 
-    /**
- * Returns the union of both. This instance wins if a key occurs in both.
- */
+    /** Returns the union of both. This instance wins if a key occurs in both. */
     public ExportedMetadata mergedWith(ExportedMetadata others) {
         return new ExportedMetadata(
                 merged(labels, others.labels), merged(annotations, others.annotations));
     }
 
-    private static Map<String, String> merged(Map<String, String> preferred, Map<String, String> fallback) {
+    private static Map<String, String> merged(
+            Map<String, String> preferred, Map<String, String> fallback) {
         Map<String, String> result = new HashMap<>(fallback);
         result.putAll(preferred);
         return result;

@@ -11,50 +11,45 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A public or private DNS name outside {@code clusterset.local} for an exported service ({@code portolan.dev/v1alpha1 GlobalName}). It resolves to the gateways of the member clusters that export the service.
+ * A public or private DNS name outside {@code clusterset.local} for an exported service ({@code
+ * portolan.dev/v1alpha1 GlobalName}). It resolves to the gateways of the member clusters that
+ * export the service.
  */
 public record GlobalName(Namespace namespace, String name, Spec spec) {
     public static final String KIND = "GlobalName";
 
-    /**
- * The load-balancing strategy that chooses the members in a DNS response.
- */
+    /** The load-balancing strategy that chooses the members in a DNS response. */
     public enum Strategy {
-        /**
- * All healthy members, lowest measured latency first.
- */
+        /** All healthy members, lowest measured latency first. */
         Nearest,
-        /**
- * One member, chosen at random in proportion to its weight.
- */
+        /** One member, chosen at random in proportion to its weight. */
         Weighted,
-        /**
- * The first healthy member in the list.
- */
+        /** The first healthy member in the list. */
         Failover,
-        /**
- * One member per client network, which stays the same while it is healthy.
- */
+        /** One member per client network, which stays the same while it is healthy. */
         Sticky,
         /**
- * The members for the client's country, else for its continent, else those without a location; nearest first.
- */
+         * The members for the client's country, else for its continent, else those without a
+         * location; nearest first.
+         */
         Geo
     }
 
     /**
- * A client's location from a GeoIP database. The codes are in upper case, or empty if unknown.
- */
+     * A client's location from a GeoIP database. The codes are in upper case, or empty if unknown.
+     */
     public record GeoLocation(String country, String continent) {
         public static final GeoLocation UNKNOWN = new GeoLocation("", "");
     }
 
     /**
- * A member cluster that may appear in responses.
- * @param weight the weight for {@link Strategy#Weighted}; 1 by default
- * @param countries the ISO 3166-1 codes, such as {@code GB}, that it serves under {@link Strategy#Geo}
- * @param continents the GeoIP continent codes, such as {@code EU}, that it serves
- */
+     * A member cluster that may appear in responses.
+     *
+     * @param weight the weight for {@link Strategy#Weighted}; 1 by default
+     * @param countries the ISO 3166-1 codes, such as {@code GB}, that it serves under {@link
+     *     Strategy#Geo}
+     * @param continents the GeoIP continent codes, such as {@code EU}, that it serves
+     */
     public record Member(
             ClusterName cluster, int weight, List<String> countries, List<String> continents) {
         private static final Pattern COUNTRY = Pattern.compile("[A-Z]{2}");
@@ -67,13 +62,17 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
             for (String country : countries) {
                 if (!COUNTRY.matcher(country).matches()) {
                     throw new IllegalArgumentException(
-                            "a country must be a two-letter code such as GB, not \"" + country + "\"");
+                            "a country must be a two-letter code such as GB, not \""
+                                    + country
+                                    + "\"");
                 }
             }
             for (String continent : continents) {
                 if (!CONTINENTS.contains(continent)) {
                     throw new IllegalArgumentException(
-                            "a continent must be one of AF, AN, AS, EU, NA, OC and SA, not \"" + continent + "\"");
+                            "a continent must be one of AF, AN, AS, EU, NA, OC and SA, not \""
+                                    + continent
+                                    + "\"");
                 }
             }
             if (weight < 0) {
@@ -96,12 +95,14 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
     }
 
     /**
- * The name and its routing.
- * @param hostname the fully qualified name in lower case, such as {@code shop.example.org}
- * @param service an exported Service in the same namespace
- * @param members the eligible members, in priority order for {@link Strategy#Failover}; empty for all that export the service
- * @param ttl the TTL of the records in seconds; 30 by default
- */
+     * The name and its routing.
+     *
+     * @param hostname the fully qualified name in lower case, such as {@code shop.example.org}
+     * @param service an exported Service in the same namespace
+     * @param members the eligible members, in priority order for {@link Strategy#Failover}; empty
+     *     for all that export the service
+     * @param ttl the TTL of the records in seconds; 30 by default
+     */
     public record Spec(
             String hostname, String service, Strategy strategy, List<Member> members, int ttl) {
         private static final Pattern HOSTNAME =
@@ -116,10 +117,14 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
             hostname = DnsEndpoint.canonicalName(hostname == null ? "" : hostname);
             if (!HOSTNAME.matcher(hostname).matches()) {
                 throw new IllegalArgumentException(
-                        "hostname must be a fully qualified DNS name such as shop.example.org, not \"" + hostname + "\"");
+                        "hostname must be a fully qualified DNS name such as shop.example.org, not"
+                                + " \""
+                                + hostname
+                                + "\"");
             }
             if (service == null || service.isEmpty()) {
-                throw new IllegalArgumentException("service is missing: set it to the name of an exported Service");
+                throw new IllegalArgumentException(
+                        "service is missing: set it to the name of an exported Service");
             }
             strategy = strategy == null ? Strategy.Nearest : strategy;
             members = Json.listOrEmpty(members);
@@ -145,9 +150,10 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
     }
 
     /**
- * Decodes a GlobalName object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a GlobalName object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static GlobalName read(Document document) {
         return document.decodeCached(GlobalName.class, GlobalName::decode);
     }

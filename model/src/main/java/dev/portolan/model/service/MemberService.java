@@ -13,26 +13,33 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The observed state of one Service in one member cluster ({@code portolan.dev/v1alpha1 MemberService}, named {@code service.cluster}). The loop that watches the member writes it, and service discovery reads it.
+ * The observed state of one Service in one member cluster ({@code portolan.dev/v1alpha1
+ * MemberService}, named {@code service.cluster}). The loop that watches the member writes it, and
+ * service discovery reads it.
  */
 public record MemberService(Namespace namespace, Spec spec) {
     public static final String KIND = "MemberService";
 
     /**
- * The Service as the member reports it.
- * @param headless whether its {@code clusterIP} is {@code None}
- * @param clusterIps the virtual IPs inside the member; empty if headless
- * @param importIps the IPs of the derived Service that imports it into this member ({@code ServiceImport.spec.ips} there)
- * @param gatewayAddresses the load balancer addresses at which it is reachable from outside the member
- * @param answer the annotation {@code portolan.dev/answer}: {@code gateways}, or empty
- * @param targetPorts the same ports by name, with the numbers that the endpoints listen on
- * @param sessionAffinitySeconds the timeout of ClientIP session affinity; empty without affinity
- * @param exportedAt the creation time of the member's own ServiceExport, if there is one
- * @param servingSince the time since which it has had ready endpoints; empty if it has none or the start was not observed
- * @param drained whether new clients go to other members whenever possible
- * @param exportedMetadata the labels and annotations that its exports give to the imports
- * @param externalName whether the Service is of type ExternalName, which cannot be exported
- */
+     * The Service as the member reports it.
+     *
+     * @param headless whether its {@code clusterIP} is {@code None}
+     * @param clusterIps the virtual IPs inside the member; empty if headless
+     * @param importIps the IPs of the derived Service that imports it into this member ({@code
+     *     ServiceImport.spec.ips} there)
+     * @param gatewayAddresses the load balancer addresses at which it is reachable from outside the
+     *     member
+     * @param answer the annotation {@code portolan.dev/answer}: {@code gateways}, or empty
+     * @param targetPorts the same ports by name, with the numbers that the endpoints listen on
+     * @param sessionAffinitySeconds the timeout of ClientIP session affinity; empty without
+     *     affinity
+     * @param exportedAt the creation time of the member's own ServiceExport, if there is one
+     * @param servingSince the time since which it has had ready endpoints; empty if it has none or
+     *     the start was not observed
+     * @param drained whether new clients go to other members whenever possible
+     * @param exportedMetadata the labels and annotations that its exports give to the imports
+     * @param externalName whether the Service is of type ExternalName, which cannot be exported
+     */
     public record Spec(
             String service,
             ClusterName cluster,
@@ -70,8 +77,9 @@ public record MemberService(Namespace namespace, Spec spec) {
         }
 
         /**
- * Creates a spec without session affinity or a local export, whose target ports equal its ports.
- */
+         * Creates a spec without session affinity or a local export, whose target ports equal its
+         * ports.
+         */
         public Spec(
                 String service,
                 ClusterName cluster,
@@ -127,8 +135,9 @@ public record MemberService(Namespace namespace, Spec spec) {
         }
 
         /**
- * Returns true if the Service can be exported. Returns false for an ExternalName, or if the member only imports it.
- */
+         * Returns true if the Service can be exported. Returns false for an ExternalName, or if the
+         * member only imports it.
+         */
         public boolean hasAddresses() {
             return !externalName
                     && (headless
@@ -137,18 +146,17 @@ public record MemberService(Namespace namespace, Spec spec) {
                             || !gatewayAddresses.isEmpty());
         }
 
-        /**
- * Returns the number of ready endpoints.
- */
+        /** Returns the number of ready endpoints. */
         public int readyEndpoints() {
             return (int) endpoints.stream().filter(ServiceEndpoint::ready).count();
         }
     }
 
     /**
- * Decodes a MemberService object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a MemberService object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static MemberService read(Document document) {
         return document.decodeCached(
                 MemberService.class,

@@ -7,9 +7,11 @@ import java.util.Optional;
 
 /**
  * One backend address of a Service in a member cluster, ready or not.
+ *
  * @param nodeName the node of the pod; empty if unknown
  * @param zone the zone of that node; empty if unknown
- * @param ports the ports that the endpoint listens on, if they differ from the service's target ports; a named target port can have another number in each pod
+ * @param ports the ports that the endpoint listens on, if they differ from the service's target
+ *     ports; a named target port can have another number in each pod
  */
 public record ServiceEndpoint(
         String address,

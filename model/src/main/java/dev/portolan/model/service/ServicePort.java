@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * A port of a Kubernetes Service.
+ *
  * @param name the port's name, which may be empty if it is the only port
  * @param protocol {@code TCP}, {@code UDP} or {@code SCTP}
  * @param appProtocol the application protocol, such as {@code kubernetes.io/h2c}; empty if unset

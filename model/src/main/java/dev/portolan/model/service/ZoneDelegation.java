@@ -7,17 +7,21 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The permission for namespaces to publish GlobalNames and DNSEndpoints in a DNS zone ({@code portolan.dev/v1alpha1 ZoneDelegation}). The kind is cluster-scoped, so no role within a namespace can write it.
+ * The permission for namespaces to publish GlobalNames and DNSEndpoints in a DNS zone ({@code
+ * portolan.dev/v1alpha1 ZoneDelegation}). The kind is cluster-scoped, so no role within a namespace
+ * can write it.
  */
 public record ZoneDelegation(Spec spec) {
     /** The entry of {@code namespaces} that stands for every namespace. */
     public static final String ALL_NAMESPACES = "*";
 
     /**
- * A zone and its namespaces.
- * @param zone the zone's name, in lower case and without the trailing dot
- * @param namespaces the namespaces that may publish; empty to withhold the zone from the namespaces of the parent zone
- */
+     * A zone and its namespaces.
+     *
+     * @param zone the zone's name, in lower case and without the trailing dot
+     * @param namespaces the namespaces that may publish; empty to withhold the zone from the
+     *     namespaces of the parent zone
+     */
     public record Spec(String zone, List<String> namespaces) {
         private static final Pattern ZONE =
                 Pattern.compile("(?=.{1,253}$)[a-z0-9_/-]{1,63}(\\.[a-z0-9_/-]{1,63})*");
@@ -33,9 +37,10 @@ public record ZoneDelegation(Spec spec) {
     }
 
     /**
- * Decodes a ZoneDelegation object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a ZoneDelegation object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static ZoneDelegation read(Document document) {
         return new ZoneDelegation(document.read(Spec.class, "spec"));
     }

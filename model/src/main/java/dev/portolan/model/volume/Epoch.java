@@ -4,12 +4,11 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * The fencing token of a group of replicated volumes. A committed log entry increments it each time that write access moves to a new primary. It is independent of the Raft term.
+ * The fencing token of a group of replicated volumes. A committed log entry increments it each time
+ * that write access moves to a new primary. It is independent of the Raft term.
  */
 public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
-    /**
- * The epoch before the first primary is chosen.
- */
+    /** The epoch before the first primary is chosen. */
     public static final Epoch NONE = new Epoch(0);
 
     @JsonCreator

@@ -6,20 +6,24 @@ import dev.portolan.model.control.Term;
 import java.util.Optional;
 
 /**
- * The replicated record of each volume group's primary cluster and fencing epoch. Only committed log entries change it. Blocking and thread-safe.
+ * The replicated record of each volume group's primary cluster and fencing epoch. Only committed
+ * log entries change it. Blocking and thread-safe.
  */
 public interface EpochStore {
     /**
- * Returns the current grant by a linearizable read; empty if the group has never had a primary.
- */
+     * Returns the current grant by a linearizable read; empty if the group has never had a primary.
+     */
     Optional<Grant> current(GroupName group);
 
     /**
- * Increments the epoch and grants write access to {@code primary}, if the current epoch is {@code expected}.
- * @param floor the snapshot generation from which the new primary starts
- * @param reason the cause of the change, for status, events and logs
- * @throws dev.portolan.model.resource.StoreException if the store is unavailable or the outcome is unknown
- */
+     * Increments the epoch and grants write access to {@code primary}, if the current epoch is
+     * {@code expected}.
+     *
+     * @param floor the snapshot generation from which the new primary starts
+     * @param reason the cause of the change, for status, events and logs
+     * @throws dev.portolan.model.resource.StoreException if the store is unavailable or the outcome
+     *     is unknown
+     */
     Outcome raise(
             GroupName group,
             Epoch expected,
@@ -29,23 +33,28 @@ public interface EpochStore {
             Term term);
 
     /**
- * One cluster's exclusive write access to a volume group during one epoch.
- * @param floor the snapshot generation from which the primary starts
- */
+     * One cluster's exclusive write access to a volume group during one epoch.
+     *
+     * @param floor the snapshot generation from which the primary starts
+     */
     record Grant(
             GroupName group, Epoch epoch, ClusterName primary, Generation floor, String reason) {
         private static final String RESTORED_PREFIX = "restore: ";
 
         /**
- * Returns the grant marked as restored from a backup. Members may then know of later epochs that the restored log lacks.
- */
+         * Returns the grant marked as restored from a backup. Members may then know of later epochs
+         * that the restored log lacks.
+         */
         public Grant restored() {
-            return isRestored() ? this : new Grant(group, epoch, primary, floor, RESTORED_PREFIX + reason);
+            return isRestored()
+                    ? this
+                    : new Grant(group, epoch, primary, floor, RESTORED_PREFIX + reason);
         }
 
         /**
- * Returns true if the grant comes from a backup. The mark is stored in the reason, so that it survives a change of leader.
- */
+         * Returns true if the grant comes from a backup. The mark is stored in the reason, so that
+         * it survives a change of leader.
+         */
         public boolean isRestored() {
             return reason.startsWith(RESTORED_PREFIX);
         }
@@ -55,8 +64,6 @@ public interface EpochStore {
 
     record Raised(Grant grant) implements Outcome {}
 
-    /**
- * The epoch was changed concurrently, or the caller's term has ended.
- */
+    /** The epoch was changed concurrently, or the caller's term has ended. */
     record Refused(Optional<Grant> current, String message) implements Outcome {}
 }

@@ -4,12 +4,11 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * The sequence number of a complete snapshot of a volume group. It increases with every snapshot, across epochs, and is unrelated to {@code metadata.generation}.
+ * The sequence number of a complete snapshot of a volume group. It increases with every snapshot,
+ * across epochs, and is unrelated to {@code metadata.generation}.
  */
 public record Generation(@JsonValue long value) implements Comparable<Generation> {
-    /**
- * The generation before the first snapshot.
- */
+    /** The generation before the first snapshot. */
     public static final Generation NONE = new Generation(0);
 
     @JsonCreator

@@ -5,16 +5,19 @@ import dev.portolan.model.resource.Namespace;
 import java.util.List;
 
 /**
- * The name of a consistency group: the volumes of a protected application that are snapshotted, replicated and failed over together.
+ * The name of a consistency group: the volumes of a protected application that are snapshotted,
+ * replicated and failed over together.
+ *
  * @param application the name of the ProtectedApplication
  * @param group the group's name within the application
  */
 public record GroupName(Namespace namespace, String application, String group)
         implements Comparable<GroupName> {
     /**
- * Parses {@code NAMESPACE/APPLICATION/GROUP}.
- * @throws IllegalArgumentException if the text does not have three non-empty parts
- */
+     * Parses {@code NAMESPACE/APPLICATION/GROUP}.
+     *
+     * @throws IllegalArgumentException if the text does not have three non-empty parts
+     */
     public static GroupName parse(String text) {
         List<String> parts = List.of(text.split("/", -1));
         if (parts.size() != 3 || parts.contains("")) {

@@ -13,25 +13,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A workload whose volumes are replicated to other member clusters for disaster recovery ({@code portolan.dev/v1alpha1 ProtectedApplication}).
+ * A workload whose volumes are replicated to other member clusters for disaster recovery ({@code
+ * portolan.dev/v1alpha1 ProtectedApplication}).
  */
 public record ProtectedApplication(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "ProtectedApplication";
 
-    /**
- * Bounds the load: each group costs one request to every member in every reconciliation.
- */
+    /** Bounds the load: each group costs one request to every member in every reconciliation. */
     private static final int MAX_GROUPS = 16;
 
     private static final int MAX_SPEC_BYTES = 16 * 1024;
 
     /**
- * The workload to protect, its volume groups and its replication policy.
- * @param policyRef the name of a ReplicationPolicy
- * @param workload the StatefulSet or Deployment that writes the volumes
- * @param groups the consistency groups; by default, one named {@code default} with all claims
- * @param preferredMember the preferred primary cluster, to which a failback returns
- */
+     * The workload to protect, its volume groups and its replication policy.
+     *
+     * @param policyRef the name of a ReplicationPolicy
+     * @param workload the StatefulSet or Deployment that writes the volumes
+     * @param groups the consistency groups; by default, one named {@code default} with all claims
+     * @param preferredMember the preferred primary cluster, to which a failback returns
+     */
     public record Spec(
             String policyRef,
             Target workload,
@@ -46,15 +46,14 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         }
     }
 
-    /**
- * A reference to the workload, in the same namespace.
- */
+    /** A reference to the workload, in the same namespace. */
     public record Target(String apiVersion, String kind, String name) {}
 
     /**
- * Volumes that are snapshotted and failed over together.
- * @param pvcSelector a label selector over the workload's PersistentVolumeClaims
- */
+     * Volumes that are snapshotted and failed over together.
+     *
+     * @param pvcSelector a label selector over the workload's PersistentVolumeClaims
+     */
     public record Group(String name, LabelSelector pvcSelector) {
         public Group {
             pvcSelector = pvcSelector == null ? LabelSelector.EVERYTHING : pvcSelector;
@@ -62,12 +61,14 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     }
 
     /**
- * The observed state of replication.
- * @param primary the member that has write access, if any
- * @param epoch the fencing epoch, which increases with each change of primary
- * @param replicas the state of each copy
- * @param phase {@code Protecting}, {@code Protected}, {@code FailingOver}, {@code FailingBack} or {@code Fenced}
- */
+     * The observed state of replication.
+     *
+     * @param primary the member that has write access, if any
+     * @param epoch the fencing epoch, which increases with each change of primary
+     * @param replicas the state of each copy
+     * @param phase {@code Protecting}, {@code Protected}, {@code FailingOver}, {@code FailingBack}
+     *     or {@code Fenced}
+     */
     public record Status(
             Optional<ClusterName> primary,
             Epoch epoch,
@@ -89,11 +90,12 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     }
 
     /**
- * The state of the volumes' copy in one member.
- * @param generation the number of its latest complete snapshot
- * @param cutTime the time at which the primary took that snapshot
- * @param verified whether its content was checked against the primary's digest
- */
+     * The state of the volumes' copy in one member.
+     *
+     * @param generation the number of its latest complete snapshot
+     * @param cutTime the time at which the primary took that snapshot
+     * @param verified whether its content was checked against the primary's digest
+     */
     public record Replica(
             ClusterName member,
             Generation generation,
@@ -108,9 +110,10 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     }
 
     /**
- * Decodes a ProtectedApplication object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a ProtectedApplication object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static ProtectedApplication read(Document document) {
         Status status =
                 document.has("status") ? document.read(Status.class, "status") : Status.EMPTY;

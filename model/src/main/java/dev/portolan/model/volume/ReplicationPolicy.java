@@ -9,18 +9,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The rules for replicating and failing over protected volumes ({@code portolan.dev/v1alpha1 ReplicationPolicy}). The platform team writes it, and ProtectedApplications refer to it.
+ * The rules for replicating and failing over protected volumes ({@code portolan.dev/v1alpha1
+ * ReplicationPolicy}). The platform team writes it, and ProtectedApplications refer to it.
  */
 public record ReplicationPolicy(String name, Spec spec) {
     public static final String KIND = "ReplicationPolicy";
 
     /**
- * The replication settings.
- * @param rpo the recovery point objective: the maximum age of the latest copy, such as {@code 5m}
- * @param replicas the number of copies in addition to the primary
- * @param spreadBy the failure domain that the primary and the copies must not share: {@code region}, {@code provider} or {@code cluster}
- * @param storageClassMap maps the source's storage classes to the copy's, if they differ
- */
+     * The replication settings.
+     *
+     * @param rpo the recovery point objective: the maximum age of the latest copy, such as {@code
+     *     5m}
+     * @param replicas the number of copies in addition to the primary
+     * @param spreadBy the failure domain that the primary and the copies must not share: {@code
+     *     region}, {@code provider} or {@code cluster}
+     * @param storageClassMap maps the source's storage classes to the copy's, if they differ
+     */
     public record Spec(
             String rpo,
             int replicas,
@@ -51,9 +55,11 @@ public record ReplicationPolicy(String name, Spec spec) {
     }
 
     /**
- * The settings that stop an isolated primary from writing.
- * @param leaseTtl the time for which a primary may write without a lease renewal from the control cluster
- */
+     * The settings that stop an isolated primary from writing.
+     *
+     * @param leaseTtl the time for which a primary may write without a lease renewal from the
+     *     control cluster
+     */
     public record Fencing(String leaseTtl) {
         public Fencing {
             leaseTtl = leaseTtl == null ? "30s" : leaseTtl;
@@ -66,10 +72,11 @@ public record ReplicationPolicy(String name, Spec spec) {
     }
 
     /**
- * The settings for automatic failover.
- * @param after the time for which the primary's cluster must have been lost
- * @param maxLag the maximum lag of a copy that may be promoted automatically
- */
+     * The settings for automatic failover.
+     *
+     * @param after the time for which the primary's cluster must have been lost
+     * @param maxLag the maximum lag of a copy that may be promoted automatically
+     */
     public record AutoFailover(boolean enabled, String after, Optional<String> maxLag) {
         public AutoFailover {
             after = after == null ? "10m" : after;
@@ -88,8 +95,9 @@ public record ReplicationPolicy(String name, Spec spec) {
     }
 
     /**
- * The parser of Go-style durations such as {@code 1h30m}, {@code 45s} and {@code 500ms}. It also accepts {@code d} for days.
- */
+     * The parser of Go-style durations such as {@code 1h30m}, {@code 45s} and {@code 500ms}. It
+     * also accepts {@code d} for days.
+     */
     private static final class DurationParser {
         private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d+)?)(ms|s|m|h|d)");
 
@@ -111,16 +119,20 @@ public record ReplicationPolicy(String name, Spec spec) {
             }
             if (end == 0 || end != text.length()) {
                 throw new IllegalArgumentException(
-                        "\"" + text + "\" is not a duration: write numbers with units, such as 30s, 5m or 1h30m");
+                        "\""
+                                + text
+                                + "\" is not a duration: write numbers with units, such as 30s, 5m"
+                                + " or 1h30m");
             }
             return Duration.ofMillis(Math.round(millis));
         }
     }
 
     /**
- * Decodes a ReplicationPolicy object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a ReplicationPolicy object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static ReplicationPolicy read(Document document) {
         return new ReplicationPolicy(document.name(), document.read(Spec.class, "spec"));
     }

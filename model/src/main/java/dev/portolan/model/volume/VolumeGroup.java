@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One member cluster's role in replicating a consistency group of volumes ({@code portolan.dev/v1alpha1 VolumeGroup}). The object lives in the member. The control cluster writes the spec; the member's agent acts on it and writes the status.
+ * One member cluster's role in replicating a consistency group of volumes ({@code
+ * portolan.dev/v1alpha1 VolumeGroup}). The object lives in the member. The control cluster writes
+ * the spec; the member's agent acts on it and writes the status.
  */
 public record VolumeGroup(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "VolumeGroup";
@@ -26,30 +28,29 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     private static final Pattern CLAIM_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,252}");
 
     public enum Role {
-        /**
- * Has write access during the epoch, and takes and sends snapshots.
- */
+        /** Has write access during the epoch, and takes and sends snapshots. */
         Primary,
-        /**
- * Receives snapshots. Its volumes are not mounted.
- */
+        /** Receives snapshots. Its volumes are not mounted. */
         Secondary
     }
 
     /**
- * The member's desired role. The agent rejects a spec whose epoch or term is lower than one that it has seen.
- * @param group the group's name, as {@link GroupName#toString()} formats it
- * @param claims the group's PersistentVolumeClaims in this namespace
- * @param epoch the fencing epoch in which the role was assigned
- * @param term the Raft term of the leader that wrote the spec
- * @param promote the generation from which a new primary starts; on a secondary, higher generations from earlier epochs have diverged from the primary
- * @param sendTo the agents to which a primary sends snapshots
- * @param intervalSeconds the interval between snapshots
- * @param leaseSeconds the time for which a primary may write after each lease renewal
- * @param renewed a counter that increases with each renewal of the primary's lease
- * @param primary the epoch's primary, which is the only accepted sender of snapshots
- * @param storage the templates for claims that do not exist yet
- */
+     * The member's desired role. The agent rejects a spec whose epoch or term is lower than one
+     * that it has seen.
+     *
+     * @param group the group's name, as {@link GroupName#toString()} formats it
+     * @param claims the group's PersistentVolumeClaims in this namespace
+     * @param epoch the fencing epoch in which the role was assigned
+     * @param term the Raft term of the leader that wrote the spec
+     * @param promote the generation from which a new primary starts; on a secondary, higher
+     *     generations from earlier epochs have diverged from the primary
+     * @param sendTo the agents to which a primary sends snapshots
+     * @param intervalSeconds the interval between snapshots
+     * @param leaseSeconds the time for which a primary may write after each lease renewal
+     * @param renewed a counter that increases with each renewal of the primary's lease
+     * @param primary the epoch's primary, which is the only accepted sender of snapshots
+     * @param storage the templates for claims that do not exist yet
+     */
     public record Spec(
             String group,
             Role role,
@@ -73,16 +74,15 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
         }
     }
 
-    /**
- * The address of an agent that receives snapshots.
- */
+    /** The address of an agent that receives snapshots. */
     public record Target(ClusterName member, String address, int port) {}
 
     /**
- * The template from which this member creates one PersistentVolumeClaim.
- * @param storageClass the member's name for the class; empty for its default
- * @param size a Kubernetes quantity, such as {@code 1Gi}
- */
+     * The template from which this member creates one PersistentVolumeClaim.
+     *
+     * @param storageClass the member's name for the class; empty for its default
+     * @param size a Kubernetes quantity, such as {@code 1Gi}
+     */
     public record ClaimStorage(
             String claim,
             String storageClass,
@@ -102,17 +102,18 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     }
 
     /**
- * The state that the agent reports.
- * @param epochSeen the highest epoch that the agent has persisted; it rejects lower ones
- * @param writable whether the agent currently allows writes
- * @param generation the number of the latest complete snapshot in this member
- * @param cutTime the time at which the primary took that snapshot
- * @param sent on a primary, the latest generation that each target has acknowledged
- * @param receiverPort the port on which the agent receives snapshots
- * @param message the reason why the agent cannot perform its role; otherwise empty
- * @param generationEpoch the epoch in which that snapshot was taken
- * @param stepDown present once a demoted primary has stopped writing
- */
+     * The state that the agent reports.
+     *
+     * @param epochSeen the highest epoch that the agent has persisted; it rejects lower ones
+     * @param writable whether the agent currently allows writes
+     * @param generation the number of the latest complete snapshot in this member
+     * @param cutTime the time at which the primary took that snapshot
+     * @param sent on a primary, the latest generation that each target has acknowledged
+     * @param receiverPort the port on which the agent receives snapshots
+     * @param message the reason why the agent cannot perform its role; otherwise empty
+     * @param generationEpoch the epoch in which that snapshot was taken
+     * @param stepDown present once a demoted primary has stopped writing
+     */
     public record Status(
             Epoch epochSeen,
             boolean writable,
@@ -149,17 +150,18 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     }
 
     /**
- * A demoted primary's confirmation that it will never write in this epoch again.
- * @param generation the final snapshot, taken after the last write
- */
+     * A demoted primary's confirmation that it will never write in this epoch again.
+     *
+     * @param generation the final snapshot, taken after the last write
+     */
     public record StepDown(Epoch epoch, Generation generation) {}
 
     /** The newest generation acknowledged by one target. */
     public record TargetProgress(ClusterName member, Generation generation) {}
 
     /**
- * Validates a claim's name, because tenants choose it and agents use it in file paths and URLs.
- */
+     * Validates a claim's name, because tenants choose it and agents use it in file paths and URLs.
+     */
     private static void requireClaimName(String name) {
         if (name == null || !CLAIM_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
@@ -170,16 +172,15 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
         }
     }
 
-    /**
- * Returns the name of a group's VolumeGroup in every member: {@code APPLICATION-GROUP}.
- */
+    /** Returns the name of a group's VolumeGroup in every member: {@code APPLICATION-GROUP}. */
     public static String objectName(GroupName group) {
         return group.application() + "-" + group.group();
     }
 
     /**
- * Returns the key of the primary's Lease in the control cluster: {@code portolan-system/volume-NAMESPACE-APPLICATION-GROUP}.
- */
+     * Returns the key of the primary's Lease in the control cluster: {@code
+     * portolan-system/volume-NAMESPACE-APPLICATION-GROUP}.
+     */
     public static ResourceKey leaseKey(GroupName group) {
         return new ResourceKey(
                 ResourceType.LEASES,
@@ -188,9 +189,10 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     }
 
     /**
- * Decodes a VolumeGroup object.
- * @throws dev.portolan.model.resource.DocumentException if a field is invalid
- */
+     * Decodes a VolumeGroup object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
     public static VolumeGroup read(Document document) {
         Status status =
                 document.has("status") ? document.read(Status.class, "status") : Status.EMPTY;

@@ -1,5 +1,6 @@
 /**
- * Volume replication for disaster recovery: policies, consistency groups, numbered snapshots (generations), and the epochs that fence former primaries.
+ * Volume replication for disaster recovery: policies, consistency groups, numbered snapshots
+ * (generations), and the epochs that fence former primaries.
  */
 @NullMarked
 package dev.portolan.model.volume;

@@ -24,8 +24,9 @@ public record JobOutcome(boolean failed, String reason, String message) {
     public static final String FAILED = "Failed";
 
     /**
- * The prefix of the condition types that record the result in one member. The member's name follows it.
- */
+     * The prefix of the condition types that record the result in one member. The member's name
+     * follows it.
+     */
     public static final String MEMBER_CONDITION_PREFIX = "portolan.dev/FinishedOn.";
 
     /** Returns the result of a Job, or empty while it runs. */

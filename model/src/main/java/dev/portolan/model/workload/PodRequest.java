@@ -15,13 +15,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Computes the effective resource requests of a pod spec, following Kubernetes' rules.
- */
+/** Computes the effective resource requests of a pod spec, following Kubernetes' rules. */
 public final class PodRequest {
     /**
- * The largest allowed request, which keeps sums over containers, replicas and placements within a long.
- */
+     * The largest allowed request, which keeps sums over containers, replicas and placements within
+     * a long.
+     */
     public static final long MAX_AMOUNT = 1L << 45;
 
     private static final int MAX_CONTAINERS = 256;
@@ -30,10 +29,13 @@ public final class PodRequest {
     private PodRequest() {}
 
     /**
- * Returns the sum over containers and sidecars, or the peak during initialization if that is higher, plus the pod overhead and one unit of {@code pods}. As in Kubernetes, a missing request defaults to the container's limit.
- * @param spec the pod's spec
- * @throws DocumentException if a quantity is invalid or the spec exceeds a size limit
- */
+     * Returns the sum over containers and sidecars, or the peak during initialization if that is
+     * higher, plus the pod overhead and one unit of {@code pods}. As in Kubernetes, a missing
+     * request defaults to the container's limit.
+     *
+     * @param spec the pod's spec
+     * @throws DocumentException if a quantity is invalid or the spec exceeds a size limit
+     */
     public static ResourceVector of(JsonNode spec) {
         checkSize(spec);
         ResourceVector running = ResourceVector.ZERO;
@@ -78,19 +80,22 @@ public final class PodRequest {
                         .toList();
         SizeLimit.require("containers", containers.size(), MAX_CONTAINERS, "entries");
         Set<String> names = new HashSet<>();
-        spec.path("resources").forEach(resourceList -> resourceList.fieldNames().forEachRemaining(names::add));
+        spec.path("resources")
+                .forEach(resourceList -> resourceList.fieldNames().forEachRemaining(names::add));
         spec.path("overhead").fieldNames().forEachRemaining(names::add);
         containers.forEach(container ->
                 container
                         .path("resources")
-                        .forEach(resourceList -> resourceList.fieldNames().forEachRemaining(names::add)));
+                        .forEach(resourceList ->
+                                resourceList.fieldNames().forEachRemaining(names::add)));
         SizeLimit.require("resources", names.size(), MAX_RESOURCE_NAMES, "resource names");
     }
 
     private static ResourceVector requestOf(JsonNode container) {
         Map<String, String> requests = stringMap(container.path("resources").path("limits"));
         requests.putAll(stringMap(container.path("resources").path("requests")));
-        return parseAmounts("container " + container.path("name").asText() + ": resources", requests);
+        return parseAmounts(
+                "container " + container.path("name").asText() + ": resources", requests);
     }
 
     private static ResourceVector parseAmounts(String field, Map<String, String> resourceList) {
@@ -100,7 +105,9 @@ public final class PodRequest {
                 long amount = amounts.amount(resource);
                 if (amount < 0 || amount > MAX_AMOUNT) {
                     throw new IllegalArgumentException(
-                            resource + " must be between 0 and 32Ti, but is " + resourceList.get(resource));
+                            resource
+                                    + " must be between 0 and 32Ti, but is "
+                                    + resourceList.get(resource));
                 }
             }
             return amounts;

@@ -7,19 +7,20 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The annotation that turns a workload into a capacity reservation. Such a workload is scheduled and holds its capacity, but does not run. Removing the annotation starts it; if the reservation expires first, the workload is deleted.
+ * The annotation that turns a workload into a capacity reservation. Such a workload is scheduled
+ * and holds its capacity, but does not run. Removing the annotation starts it; if the reservation
+ * expires first, the workload is deleted.
  */
 public final class ReservationAnnotation {
-    /**
- * The annotation's key. The value is the expiry time, such as {@code 2026-01-01T00:00:00Z}.
- */
+    /** The annotation's key. The value is the expiry time, such as {@code 2026-01-01T00:00:00Z}. */
     public static final String UNTIL_ANNOTATION = "portolan.dev/reserved-until";
 
     private ReservationAnnotation() {}
 
     /**
- * Returns the expiry time; empty if the object is not a reservation. An invalid time counts as expired.
- */
+     * Returns the expiry time; empty if the object is not a reservation. An invalid time counts as
+     * expired.
+     */
     public static Optional<Instant> expiry(Document object) {
         return object.optionalText("metadata", "annotations", UNTIL_ANNOTATION)
                 .map(text -> {

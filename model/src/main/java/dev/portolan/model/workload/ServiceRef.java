@@ -2,9 +2,7 @@ package dev.portolan.model.workload;
 
 import dev.portolan.model.resource.Namespace;
 
-/**
- * A reference to a Kubernetes Service by namespace and name.
- */
+/** A reference to a Kubernetes Service by namespace and name. */
 public record ServiceRef(Namespace namespace, String name) implements Comparable<ServiceRef> {
     @Override
     public int compareTo(ServiceRef other) {

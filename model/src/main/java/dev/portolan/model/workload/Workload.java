@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The properties of an API object that matter for scheduling it. An object without pods has no replicas and requests nothing.
+ * The properties of an API object that matter for scheduling it. An object without pods has no
+ * replicas and requests nothing.
+ *
  * @param labels the labels of the object, not of its pods
  * @param replicas the desired number of pods
  * @param request the resource requests of one pod, including {@code pods: 1}
@@ -21,7 +23,8 @@ import java.util.Set;
  * @param volumes the volumes that it mounts
  * @param calls the services that it calls (annotation {@code portolan.dev/calls})
  * @param serves the services whose selectors match its pods
- * @param dependencies the objects to propagate with it: those that its pods refer to, and the services that select them
+ * @param dependencies the objects to propagate with it: those that its pods refer to, and the
+ *     services that select them
  * @param priority the priority of its pods
  * @param gang the gang with which it is scheduled all-or-nothing; empty if it is scheduled alone
  */
@@ -39,8 +42,9 @@ public record Workload(
         Priority priority,
         Optional<WorkloadGang> gang) {
     /**
- * The annotation that lists the services which a workload calls, comma-separated, each as {@code name} or {@code namespace/name}.
- */
+     * The annotation that lists the services which a workload calls, comma-separated, each as
+     * {@code name} or {@code namespace/name}.
+     */
     public static final String CALLS_ANNOTATION = "portolan.dev/calls";
 
     public Workload {
@@ -74,7 +78,9 @@ public record Workload(
                 .filter(volume ->
                         !dependencies.contains(
                                 new ResourceKey(
-                                        ResourceType.VOLUME_CLAIMS, ref.namespace(), volume.claim())))
+                                        ResourceType.VOLUME_CLAIMS,
+                                        ref.namespace(),
+                                        volume.claim())))
                 .toList();
     }
 

@@ -9,9 +9,7 @@ import dev.portolan.model.resource.Namespace;
  */
 public record WorkloadRef(String apiVersion, String kind, Namespace namespace, String name)
         implements Comparable<WorkloadRef> {
-    /**
- * Returns the name of the object's Placement, such as {@code frontend-deployment}.
- */
+    /** Returns the name of the object's Placement, such as {@code frontend-deployment}. */
     public String placementName() {
         return name + "-" + kind.toLowerCase(java.util.Locale.ROOT);
     }
@@ -36,9 +34,7 @@ public record WorkloadRef(String apiVersion, String kind, Namespace namespace, S
         return byName != 0 ? byName : apiVersion.compareTo(other.apiVersion);
     }
 
-    /**
- * Returns the kind and name in kubectl's form, such as {@code deployment/frontend}.
- */
+    /** Returns the kind and name in kubectl's form, such as {@code deployment/frontend}. */
     @Override
     public String toString() {
         return kind.toLowerCase(java.util.Locale.ROOT) + "/" + name;

@@ -1,5 +1,6 @@
 /**
- * Workloads as the scheduler sees them: replicas, resource requests, node constraints, volumes and service dependencies.
+ * Workloads as the scheduler sees them: replicas, resource requests, node constraints, volumes and
+ * service dependencies.
  */
 @NullMarked
 package dev.portolan.model.workload;

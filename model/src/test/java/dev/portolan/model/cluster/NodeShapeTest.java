@@ -9,9 +9,7 @@ import dev.portolan.model.quantity.ResourceVector;
 
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks that node shapes survive a JSON round trip, which omits all-zero resource vectors.
- */
+/** Checks that node shapes survive a JSON round trip, which omits all-zero resource vectors. */
 class NodeShapeTest {
     @Test
     void fullNodesAreDecodedWithZeroFreeCapacity() {

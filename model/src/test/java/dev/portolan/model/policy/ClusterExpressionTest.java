@@ -14,9 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.List;
 
-/**
- * Tests the evaluation and the cost limits of CEL cluster selectors.
- */
+/** Tests the evaluation and the cost limits of CEL cluster selectors. */
 final class ClusterExpressionTest {
     private static final MemberCluster FRA =
             aCluster("fra")

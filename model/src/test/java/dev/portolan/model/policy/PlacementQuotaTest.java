@@ -48,12 +48,15 @@ final class PlacementQuotaTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{} | spec: a quota needs limits: set hard, such as {requests.cpu: \"16\"}, or perCluster",
+                "{} | spec: a quota needs limits: set hard, such as {requests.cpu: \"16\"}, or"
+                        + " perCluster",
                 "{\"hard\": {\"limits.cpu\": \"1\"}} | spec: limits.cpu is not supported: use",
                 "{\"hard\": {\"services\": \"1\"}} | spec: services is not supported: use pods",
-                "{\"hard\": {\"count/jobs.batch\": \"1\"}} | spec: count/jobs.batch is not supported",
+                "{\"hard\": {\"count/jobs.batch\": \"1\"}} | spec: count/jobs.batch is not"
+                        + " supported",
                 "{\"hard\": {\"limits.nvidia.com/gpu\": \"1\"}} | spec: limits.nvidia.com/gpu is",
-                "{\"hard\": {\"fast.storageclass.storage.k8s.io/requests.storage\": \"1\"}} | spec: fast.storageclass.storage.k8s.io/requests.storage is not supported",
+                "{\"hard\": {\"fast.storageclass.storage.k8s.io/requests.storage\": \"1\"}} | spec:"
+                        + " fast.storageclass.storage.k8s.io/requests.storage is not supported",
                 "{\"hard\": {\"cpu\": \"-1\"}} | spec: cpu must not be negative, but is -1",
                 "{\"perCluster\": [{\"hard\": {\"cpu\": \"a lot\"}}]} | spec.perCluster[0]: cpu:"
                         + " \"a lot\" is not a quantity"
@@ -66,9 +69,7 @@ final class PlacementQuotaTest {
                 .hasMessageStartingWith(message.strip());
     }
 
-    /**
- * In every case, the placement under test holds 3 of the used cores.
- */
+    /** In every case, the placement under test holds 3 of the used cores. */
     @ParameterizedTest
     @CsvSource({
         // limit, used cores, cores per pod, replicas allowed, whether 6 cores are admitted
@@ -78,7 +79,8 @@ final class PlacementQuotaTest {
         "2,  13, 3, 0, false",
         "0,  3,  1, 0, false"
     })
-    void subtractsOnlyTheUsageOfOtherPlacements(String hard, long used, String coresPerPod, int expectedReplicas, boolean admitsSix) {
+    void subtractsOnlyTheUsageOfOtherPlacements(
+            String hard, long used, String coresPerPod, int expectedReplicas, boolean admitsSix) {
         QuotaLimit limit =
                 new QuotaLimit(
                         Namespace.of("shop"),
@@ -126,7 +128,8 @@ final class PlacementQuotaTest {
                                 """));
         QuotaLimit.Reserved namespaceUsage =
                 new QuotaLimit.Reserved(
-                        cpuResources("5"), name -> cpuResources(name.value().equals("fra") ? "4" : "1"));
+                        cpuResources("5"),
+                        name -> cpuResources(name.value().equals("fra") ? "4" : "1"));
 
         PlacementQuota.Status status =
                 quota.status(

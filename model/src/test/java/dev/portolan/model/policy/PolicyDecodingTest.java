@@ -21,9 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Tests the decoding, validation, defaults and selectors of placement policies.
- */
+/** Tests the decoding, validation, defaults and selectors of placement policies. */
 final class PolicyDecodingTest {
     @Test
     void aPolicySurvivesAJsonRoundTrip() {
@@ -64,12 +62,14 @@ final class PolicyDecodingTest {
             value = {
                 "{\"replicas\": {\"minClusters\": 3, \"maxClusters\": 2}} | spec.replicas:"
                         + " minClusters 3 and maxClusters 2 contradict each other",
-                "{\"latency\": {\"clients\": [{\"share\": 1}]}} | spec.latency.clients[0]: a latency client needs exactly one of cluster and region",
+                "{\"latency\": {\"clients\": [{\"share\": 1}]}} | spec.latency.clients[0]: a"
+                        + " latency client needs exactly one of cluster and region",
                 "{\"scoreWeights\": {\"latency\": -1}} | spec.scoreWeights: weight latency must not"
                         + " be negative, but is -1.0",
                 "{\"tolerations\": [{\"value\": \"x\"}]} | spec.tolerations[0]: a toleration"
                         + " without a key needs operator: Exists",
-                "{\"workloadAffinity\": {\"required\": [{}]}} | spec.workloadAffinity.required[0]: needs a labelSelector; use {} to match all workloads",
+                "{\"workloadAffinity\": {\"required\": [{}]}} | spec.workloadAffinity.required[0]:"
+                        + " needs a labelSelector; use {} to match all workloads",
                 "{\"workloadAffinity\": {\"preferred\": [{\"weight\": 0}]}} |"
                         + " spec.workloadAffinity.preferred[0]: weight must be from 1 to 100, but"
                         + " is 0"
@@ -91,23 +91,30 @@ final class PolicyDecodingTest {
 
     @Test
     void onlyAClusterPolicyMayRequireAntiAffinityAcrossNamespaces() {
-        Document tenantPolicy = aPolicy("p").withAntiAffinity("batch", "cluster", "shop", "data").document();
+        Document tenantPolicy =
+                aPolicy("p").withAntiAffinity("batch", "cluster", "shop", "data").document();
         assertThatThrownBy(() -> PlacementPolicy.read(tenantPolicy))
                 .isInstanceOf(DocumentException.class)
                 .hasMessage(
-                        "spec.workloadAntiAffinity.required[0].namespaces: a PlacementPolicy may require anti-affinity only within its own namespace, shop; use a ClusterPlacementPolicy for other namespaces");
+                        "spec.workloadAntiAffinity.required[0].namespaces: a PlacementPolicy may"
+                            + " require anti-affinity only within its own namespace, shop; use a"
+                            + " ClusterPlacementPolicy for other namespaces");
 
         PlacementPolicy.read(aPolicy("p").withAntiAffinity("batch", "cluster", "shop").document());
         PlacementPolicy.read(aPolicy("p").withAffinity("db", "cluster", "data").document());
-        PlacementPolicy.read(aClusterPolicy("p").withAntiAffinity("batch", "cluster", "*").document());
+        PlacementPolicy.read(
+                aClusterPolicy("p").withAntiAffinity("batch", "cluster", "*").document());
     }
 
     @Test
     void anAffinityTermDefaultsToItsOwnNamespaceAndClusterTopology() {
-        WorkloadAffinityTerm ownNamespace = new WorkloadAffinityTerm(LabelSelector.EVERYTHING, List.of(), "");
+        WorkloadAffinityTerm ownNamespace =
+                new WorkloadAffinityTerm(LabelSelector.EVERYTHING, List.of(), "");
         WorkloadAffinityTerm allNamespaces =
                 new WorkloadAffinityTerm(
-                        LabelSelector.EVERYTHING, List.of(WorkloadAffinityTerm.ALL_NAMESPACES), "zone");
+                        LabelSelector.EVERYTHING,
+                        List.of(WorkloadAffinityTerm.ALL_NAMESPACES),
+                        "zone");
         Namespace shop = new Namespace("shop");
         Namespace data = new Namespace("data");
 
@@ -120,8 +127,14 @@ final class PolicyDecodingTest {
 
     @Test
     void toleratesAnUnreachableClusterForFiveMinutesByDefault() {
-        assertThat(aPolicy("p").build().spec().unreachableToleration()).contains(Duration.ofMinutes(5));
-        assertThat(aPolicy("p").tolerating(Taint.UNREACHABLE).build().spec().unreachableToleration())
+        assertThat(aPolicy("p").build().spec().unreachableToleration())
+                .contains(Duration.ofMinutes(5));
+        assertThat(
+                        aPolicy("p")
+                                .tolerating(Taint.UNREACHABLE)
+                                .build()
+                                .spec()
+                                .unreachableToleration())
                 .isEmpty();
         assertThat(
                         aPolicy("p")
@@ -139,8 +152,10 @@ final class PolicyDecodingTest {
 
         assertThat(fieldAffinity(LabelSelector.Operator.In, "zone", "b").allows(member)).isTrue();
         assertThat(fieldAffinity(LabelSelector.Operator.In, "zone", "c").allows(member)).isFalse();
-        assertThat(fieldAffinity(LabelSelector.Operator.NotIn, "zone", "b").allows(member)).isFalse();
-        assertThat(fieldAffinity(LabelSelector.Operator.In, "provider", "aws").allows(member)).isTrue();
+        assertThat(fieldAffinity(LabelSelector.Operator.NotIn, "zone", "b").allows(member))
+                .isFalse();
+        assertThat(fieldAffinity(LabelSelector.Operator.In, "provider", "aws").allows(member))
+                .isTrue();
     }
 
     @Test

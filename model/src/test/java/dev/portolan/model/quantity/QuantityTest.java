@@ -88,7 +88,9 @@ final class QuantityTest {
                 .isEqualTo(2);
         assertThat(free.fitCount(ResourceVector.parse(Map.of("example.com/gpu", "1")))).isZero();
         assertThat(free.fitCount(ResourceVector.ZERO)).isEqualTo(Integer.MAX_VALUE);
-        assertThat(ResourceVector.parse(Map.of("cpu", "5", "memory", "9Gi")).firstInsufficientResource(free))
+        assertThat(
+                        ResourceVector.parse(Map.of("cpu", "5", "memory", "9Gi"))
+                                .firstInsufficientResource(free))
                 .isEqualTo("cpu");
     }
 }

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 class ImmutableCopyTest {
-    private record CollidingKey(int number, AtomicLong comparisons) implements Comparable<CollidingKey> {
+    private record CollidingKey(int number, AtomicLong comparisons)
+            implements Comparable<CollidingKey> {
         @Override
         public int hashCode() {
             return 1;
@@ -38,6 +39,8 @@ class ImmutableCopyTest {
         assertThat(Json.mapOrEmpty(map)).hasSize(5_000);
         assertThat(ImmutableCopy.of(map.keySet())).hasSize(5_000);
 
-        assertThat(comparisons).as("key comparisons (Map.copyOf and Set.copyOf need 25 million)").hasValueLessThan(2_000_000);
+        assertThat(comparisons)
+                .as("key comparisons (Map.copyOf and Set.copyOf need 25 million)")
+                .hasValueLessThan(2_000_000);
     }
 }

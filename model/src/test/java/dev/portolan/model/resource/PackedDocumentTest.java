@@ -19,9 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/**
- * Checks that a document backed by bytes behaves exactly like one backed by a tree.
- */
+/** Checks that a document backed by bytes behaves exactly like one backed by a tree. */
 class PackedDocumentTest {
     private static final int DOCUMENTS = 3_000;
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -55,7 +53,8 @@ class PackedDocumentTest {
             assertThat(Document.packed(first.toBytes()).isSameJson(packed))
                     .as("%s and %s", first, second)
                     .isEqualTo(first.isSameJson(second));
-            assertThat(Document.packed(first.toBytes()).equals(packed)).isEqualTo(first.equals(second));
+            assertThat(Document.packed(first.toBytes()).equals(packed))
+                    .isEqualTo(first.equals(second));
         }
         assertThat(equalPairs).isBetween(DOCUMENTS / 10, DOCUMENTS * 9 / 10);
     }
@@ -83,7 +82,8 @@ class PackedDocumentTest {
         assertThat(packed.isSameJson(secondPacked)).isTrue();
         assertThat(packed.weight()).isEqualTo(secondPacked.weight());
         assertThat(packed.isSameJson(Document.parse(second))).isTrue();
-        assertThat(packed.equals(secondPacked)).isEqualTo(Document.parse(first).equals(secondPacked));
+        assertThat(packed.equals(secondPacked))
+                .isEqualTo(Document.parse(first).equals(secondPacked));
     }
 
     @ParameterizedTest
@@ -166,9 +166,7 @@ class PackedDocumentTest {
                 .isInstanceOf(DocumentException.class);
     }
 
-    /**
- * Returns a copy with shuffled fields and, half of the time, one changed value.
- */
+    /** Returns a copy with shuffled fields and, half of the time, one changed value. */
     private static Document shuffleAndMutate(ObjectNode content, Random random) {
         List<String> names = new ArrayList<>();
         content.fieldNames().forEachRemaining(names::add);

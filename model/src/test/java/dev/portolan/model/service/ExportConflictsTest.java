@@ -66,7 +66,8 @@ class ExportConflictsTest {
         Export withBothPorts = export("fra", 2, false, HTTP, METRICS);
         var h2c = new ServicePort("http", "TCP", 80, "kubernetes.io/h2c");
 
-        assertThat(resolve(withBothPorts, export("dub", 3, false, METRICS, HTTP)).conflicts()).isEmpty();
+        assertThat(resolve(withBothPorts, export("dub", 3, false, METRICS, HTTP)).conflicts())
+                .isEmpty();
         for (Export other :
                 List.of(
                         export("dub", 1, false, HTTP),
@@ -119,7 +120,10 @@ class ExportConflictsTest {
     @Test
     void theOldestExportDecidesSessionAffinity() {
         Resolution resolution =
-                resolve(exportWithAffinity("fra", 1, 600), exportWithAffinity("dub", 2, 60), exportWithAffinity("ams", 3, 0));
+                resolve(
+                        exportWithAffinity("fra", 1, 600),
+                        exportWithAffinity("dub", 2, 60),
+                        exportWithAffinity("ams", 3, 0));
 
         assertThat(resolution.sessionAffinitySeconds()).contains(600);
         assertThat(resolution.conflicts())
@@ -154,9 +158,15 @@ class ExportConflictsTest {
         Revision firstSeen = new Revision(1);
 
         assertThat(Export.of(Optional.empty(), firstSeen, notExported)).isEmpty();
-        assertThat(Export.of(Optional.of(early), firstSeen, notExported)).map(Export::since).contains(early);
-        assertThat(Export.of(Optional.empty(), firstSeen, locallyExported)).map(Export::since).contains(late);
-        assertThat(Export.of(Optional.of(early), firstSeen, locallyExported)).map(Export::since).contains(early);
+        assertThat(Export.of(Optional.of(early), firstSeen, notExported))
+                .map(Export::since)
+                .contains(early);
+        assertThat(Export.of(Optional.empty(), firstSeen, locallyExported))
+                .map(Export::since)
+                .contains(late);
+        assertThat(Export.of(Optional.of(early), firstSeen, locallyExported))
+                .map(Export::since)
+                .contains(early);
     }
 
     @Test
@@ -190,12 +200,16 @@ class ExportConflictsTest {
     private static Export export(
             String cluster, long epochSecond, boolean headless, ServicePort... ports) {
         return new Export(
-                Instant.ofEpochSecond(epochSecond), new Revision(1), spec(cluster, headless, 0, ports));
+                Instant.ofEpochSecond(epochSecond),
+                new Revision(1),
+                spec(cluster, headless, 0, ports));
     }
 
     private static Export exportWithAffinity(String cluster, long epochSecond, int seconds) {
         return new Export(
-                Instant.ofEpochSecond(epochSecond), new Revision(1), spec(cluster, false, seconds, HTTP));
+                Instant.ofEpochSecond(epochSecond),
+                new Revision(1),
+                spec(cluster, false, seconds, HTTP));
     }
 
     private static MemberService.Spec spec(
@@ -221,7 +235,8 @@ class ExportConflictsTest {
                 false);
     }
 
-    private static MemberService.Spec exportedAt(MemberService.Spec spec, Optional<Instant> exportTime) {
+    private static MemberService.Spec exportedAt(
+            MemberService.Spec spec, Optional<Instant> exportTime) {
         return new MemberService.Spec(
                 spec.service(),
                 spec.cluster(),

@@ -9,24 +9,21 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The random seeds for one randomized test. By default they count up from 1 until both a minimum count and a time budget are used up.
- * 
- * <p>{@code -Dportolan.seed=N} replays one seed, {@code -Dportolan.seeds=N} runs the seeds up to N, and {@code -Dportolan.first=N} starts at N to resume a long run. Can be iterated only once; not thread-safe.
+ * The random seeds for one randomized test. By default they count up from 1 until both a minimum
+ * count and a time budget are used up.
+ *
+ * <p>{@code -Dportolan.seed=N} replays one seed, {@code -Dportolan.seeds=N} runs the seeds up to N,
+ * and {@code -Dportolan.first=N} starts at N to resume a long run. Can be iterated only once; not
+ * thread-safe.
  */
 public final class Seeds implements Iterable<Long> {
-    /**
- * The system property that replays one seed.
- */
+    /** The system property that replays one seed. */
     public static final String SINGLE_SEED_PROPERTY = "portolan.seed";
 
-    /**
- * The system property that sets the last seed.
- */
+    /** The system property that sets the last seed. */
     public static final String LAST_SEED_PROPERTY = "portolan.seeds";
 
-    /**
- * The system property that sets the first seed.
- */
+    /** The system property that sets the first seed. */
     public static final String FIRST_SEED_PROPERTY = "portolan.first";
 
     private static final int DEFAULT_SEED_COUNT = 200;
@@ -64,16 +61,12 @@ public final class Seeds implements Iterable<Long> {
                 System::nanoTime);
     }
 
-    /**
- * Returns the seeds for a property test, for use as a JUnit method source.
- */
+    /** Returns the seeds for a property test, for use as a JUnit method source. */
     public static Stream<Long> all() {
         return StreamSupport.stream(of(DEFAULT_SEED_COUNT, Duration.ZERO).spliterator(), false);
     }
 
-    /**
- * Returns the number of seeds handed out so far.
- */
+    /** Returns the number of seeds handed out so far. */
     public int usedCount() {
         return usedCount;
     }
@@ -107,6 +100,8 @@ public final class Seeds implements Iterable<Long> {
             return usedCount == 0;
         }
         return lastSeed.map(last -> firstSeed + usedCount <= last)
-                .orElseGet(() -> usedCount < minCount || nanoClock.getAsLong() - startNanos < timeBudget.toNanos());
+                .orElseGet(() ->
+                        usedCount < minCount
+                                || nanoClock.getAsLong() - startNanos < timeBudget.toNanos());
     }
 }

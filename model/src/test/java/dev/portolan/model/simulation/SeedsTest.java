@@ -13,9 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SeedsTest {
     private static final Duration TIME_BUDGET = Duration.ofNanos(10);
 
-    /**
- * A fake clock that advances by 4 ns on every read.
- */
+    /** A fake clock that advances by 4 ns on every read. */
     private final AtomicLong clock = new AtomicLong();
 
     @Test
@@ -26,7 +24,8 @@ final class SeedsTest {
 
     @Test
     void yieldsSeedsUntilTheTimeBudgetIsSpent() {
-        assertThat(seeds(Optional.empty(), Optional.empty(), 0, TIME_BUDGET)).containsExactly(1L, 2L);
+        assertThat(seeds(Optional.empty(), Optional.empty(), 0, TIME_BUDGET))
+                .containsExactly(1L, 2L);
     }
 
     @Test
@@ -36,7 +35,8 @@ final class SeedsTest {
 
     @Test
     void stopsAtTheConfiguredLastSeed() {
-        assertThat(seeds(Optional.empty(), Optional.of(3L), 5, TIME_BUDGET)).containsExactly(1L, 2L, 3L);
+        assertThat(seeds(Optional.empty(), Optional.of(3L), 5, TIME_BUDGET))
+                .containsExactly(1L, 2L, 3L);
     }
 
     @Test
@@ -47,14 +47,20 @@ final class SeedsTest {
                 .containsExactly(5L, 6L);
     }
 
-    private List<Long> seeds(Optional<Long> singleSeed, Optional<Long> lastSeed, int minCount, Duration timeBudget) {
+    private List<Long> seeds(
+            Optional<Long> singleSeed, Optional<Long> lastSeed, int minCount, Duration timeBudget) {
         return seeds(singleSeed, lastSeed, 1, minCount, timeBudget);
     }
 
     private List<Long> seeds(
-            Optional<Long> singleSeed, Optional<Long> lastSeed, long firstSeed, int minCount, Duration timeBudget) {
+            Optional<Long> singleSeed,
+            Optional<Long> lastSeed,
+            long firstSeed,
+            int minCount,
+            Duration timeBudget) {
         List<Long> yielded = new ArrayList<>();
-        new Seeds(singleSeed, lastSeed, firstSeed, minCount, timeBudget, () -> clock.getAndAdd(4)).forEach(yielded::add);
+        new Seeds(singleSeed, lastSeed, firstSeed, minCount, timeBudget, () -> clock.getAndAdd(4))
+                .forEach(yielded::add);
         return yielded;
     }
 }

@@ -4,7 +4,9 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
 /**
- * The clock and event queue of a discrete-event simulation. Events run in time order, and simultaneous events in the order in which they were scheduled. The caller chooses the time unit. Not thread-safe.
+ * The clock and event queue of a discrete-event simulation. Events run in time order, and
+ * simultaneous events in the order in which they were scheduled. The caller chooses the time unit.
+ * Not thread-safe.
  */
 public final class VirtualTime {
     private static final long MAX_EVENTS = 2_000_000;
@@ -14,7 +16,8 @@ public final class VirtualTime {
     private long nextSequence;
     private long executedEvents;
 
-    private record Event(long dueTime, long sequence, Runnable action) implements Comparable<Event> {
+    private record Event(long dueTime, long sequence, Runnable action)
+            implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
             int byTime = Long.compare(dueTime, other.dueTime);
@@ -22,16 +25,12 @@ public final class VirtualTime {
         }
     }
 
-    /**
- * Returns the time since the start of the simulation.
- */
+    /** Returns the time since the start of the simulation. */
     public long now() {
         return now;
     }
 
-    /**
- * Schedules an action. A time in the past is treated as now.
- */
+    /** Schedules an action. A time in the past is treated as now. */
     public void scheduleAt(long time, Runnable action) {
         events.add(new Event(Math.max(time, now), nextSequence++, action));
     }
@@ -40,18 +39,18 @@ public final class VirtualTime {
         scheduleAt(now + delay, action);
     }
 
-    /**
- * Advances the clock and runs all events that fall due.
- */
+    /** Advances the clock and runs all events that fall due. */
     public void advance(long duration) {
         var _ = runUntil(() -> false, duration);
     }
 
     /**
- * Runs events until a condition is true or the timeout has passed.
- * @return true if the condition became true in time
- * @throws IllegalStateException if the simulation exceeds its event limit, which suggests a livelock
- */
+     * Runs events until a condition is true or the timeout has passed.
+     *
+     * @return true if the condition became true in time
+     * @throws IllegalStateException if the simulation exceeds its event limit, which suggests a
+     *     livelock
+     */
     public boolean runUntil(BooleanSupplier condition, long timeout) {
         long deadline = now + timeout;
         while (!condition.getAsBoolean()) {

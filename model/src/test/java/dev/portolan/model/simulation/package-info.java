@@ -1,5 +1,6 @@
 /**
- * Support for deterministic simulation tests: virtual time and reproducible random seeds. Other modules use it through this module's test-jar.
+ * Support for deterministic simulation tests: virtual time and reproducible random seeds. Other
+ * modules use it through this module's test-jar.
  */
 @NullMarked
 package dev.portolan.model.simulation;

@@ -10,7 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Runs the periodic tasks of a volume agent, each on a virtual thread. An unexpected exception is logged, and the task runs again after a backoff. Tasks wait while the simulated machine is paused. {@link #close} stops them all.
+ * Runs the periodic tasks of a volume agent, each on a virtual thread. An unexpected exception is
+ * logged, and the task runs again after a backoff. Tasks wait while the simulated machine is
+ * paused. {@link #close} stops them all.
  */
 final class AgentLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgentLoops.class);
@@ -23,8 +25,8 @@ final class AgentLoops implements AutoCloseable {
     private volatile boolean closed;
 
     /**
- * @param owner the prefix of the thread names
- */
+     * @param owner the prefix of the thread names
+     */
     AgentLoops(String owner, PauseBarrier pauseBarrier, Duration failureBackoff) {
         this.owner = owner;
         this.pauseBarrier = pauseBarrier;
@@ -32,9 +34,10 @@ final class AgentLoops implements AutoCloseable {
     }
 
     /**
- * Starts a task that repeats until {@link #close}.
- * @param iteration runs the task once and returns the delay until the next run
- */
+     * Starts a task that repeats until {@link #close}.
+     *
+     * @param iteration runs the task once and returns the delay until the next run
+     */
     void repeat(String name, Supplier<Duration> iteration) {
         Thread thread =
                 Thread.ofVirtual().name(owner + "-" + name).unstarted(() -> loop(name, iteration));

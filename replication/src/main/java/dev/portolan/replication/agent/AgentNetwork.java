@@ -6,22 +6,16 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 
-/**
- * The socket factory for transfers between volume agents.
- */
+/** The socket factory for transfers between volume agents. */
 public interface AgentNetwork {
     /**
- * Connects to a peer, with {@code timeout} as the read timeout. The caller closes the socket.
- */
+     * Connects to a peer, with {@code timeout} as the read timeout. The caller closes the socket.
+     */
     Socket connect(InetSocketAddress remote, Duration timeout) throws IOException;
 
-    /**
- * Opens the listener for incoming transfers. The caller closes it.
- */
+    /** Opens the listener for incoming transfers. The caller closes it. */
     ServerSocket listen() throws IOException;
 
-    /**
- * Returns the port at which peers reach {@code bound}. Called once, after {@link #listen}.
- */
+    /** Returns the port at which peers reach {@code bound}. Called once, after {@link #listen}. */
     int advertisedPort(ServerSocket bound);
 }

@@ -14,15 +14,14 @@ import java.util.Optional;
  */
 @FunctionalInterface
 public interface ClaimMounts {
-    /**
- * Returns the claim's directory, or empty if the claim is not bound.
- */
+    /** Returns the claim's directory, or empty if the claim is not bound. */
     Optional<Path> directory(Namespace namespace, String claim);
 
     /**
- * Returns the directories of a group's claims, by claim name.
- * @throws ReplicationException if a claim is not bound
- */
+     * Returns the directories of a group's claims, by claim name.
+     *
+     * @throws ReplicationException if a claim is not bound
+     */
     default Map<String, Path> forGroup(VolumeGroup group) {
         Map<String, Path> directories = new HashMap<>();
         for (String claim : group.spec().claims()) {

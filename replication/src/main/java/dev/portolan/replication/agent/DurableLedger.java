@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a group's {@link EpochLedger} and persists each change before the write gate acts on it. Updates require the lock of the {@link GroupAgent}; reads are safe from any thread.
+ * Holds a group's {@link EpochLedger} and persists each change before the write gate acts on it.
+ * Updates require the lock of the {@link GroupAgent}; reads are safe from any thread.
  */
 final class DurableLedger {
     private static final Logger LOG = LoggerFactory.getLogger(DurableLedger.class);
@@ -20,7 +21,11 @@ final class DurableLedger {
     private final MemberWriteGate memberGate;
 
     DurableLedger(
-            ClusterName self, GroupName group, LedgerFile file, GroupWriteGate gate, MemberWriteGate memberGate) {
+            ClusterName self,
+            GroupName group,
+            LedgerFile file,
+            GroupWriteGate gate,
+            MemberWriteGate memberGate) {
         this.self = self;
         this.group = group;
         this.file = file;
@@ -33,9 +38,7 @@ final class DurableLedger {
         return gate.fence().ledger();
     }
 
-    /**
- * Persists and activates a ledger. Writes are frozen until it is durable.
- */
+    /** Persists and activates a ledger. Writes are frozen until it is durable. */
     void update(EpochLedger next) {
         if (next.equals(get())) {
             return;

@@ -11,10 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A volume agent's persistent fencing state for one group, written to {@code ledger.json} before the agent acts on it. The epoch never decreases, and a member that stepped down never writes in that epoch again.
+ * A volume agent's persistent fencing state for one group, written to {@code ledger.json} before
+ * the agent acts on it. The epoch never decreases, and a member that stepped down never writes in
+ * that epoch again.
+ *
  * @param epochSeen the highest epoch seen in a spec or in the Lease
  * @param role the role in that epoch; empty, which denies writes, until its spec arrives
- * @param writer the epoch in which this member last wrote the volumes, or {@link Epoch#NONE} if their content is obsolete
+ * @param writer the epoch in which this member last wrote the volumes, or {@link Epoch#NONE} if
+ *     their content is obsolete
  * @param stepDown the most recent completed step-down
  */
 public record EpochLedger(
@@ -44,8 +48,9 @@ public record EpochLedger(
     }
 
     /**
- * Returns the ledger after applying a spec. Ignores a stale epoch, and never turns a secondary into a primary within an epoch.
- */
+     * Returns the ledger after applying a spec. Ignores a stale epoch, and never turns a secondary
+     * into a primary within an epoch.
+     */
     EpochLedger applySpec(VolumeGroup.Spec spec) {
         int epochComparison = spec.epoch().compareTo(epochSeen);
         if (epochComparison < 0) {
@@ -64,24 +69,22 @@ public record EpochLedger(
     }
 
     /**
- * Records a newer epoch seen in the Lease. Writes stop at once, before that epoch's spec arrives.
- */
+     * Records a newer epoch seen in the Lease. Writes stop at once, before that epoch's spec
+     * arrives.
+     */
     EpochLedger supersededBy(Epoch epoch) {
         return epoch.compareTo(epochSeen) <= 0
                 ? this
-                : new EpochLedger(group, namespace, claims, epoch, Optional.empty(), writer, stepDown);
+                : new EpochLedger(
+                        group, namespace, claims, epoch, Optional.empty(), writer, stepDown);
     }
 
-    /**
- * Marks the local volumes as the authoritative content of the current epoch.
- */
+    /** Marks the local volumes as the authoritative content of the current epoch. */
     EpochLedger markAsWriter() {
         return new EpochLedger(group, namespace, claims, epochSeen, role, epochSeen, stepDown);
     }
 
-    /**
- * Marks the content of the local volumes as obsolete.
- */
+    /** Marks the content of the local volumes as obsolete. */
     EpochLedger clearWriter() {
         return new EpochLedger(group, namespace, claims, epochSeen, role, Epoch.NONE, stepDown);
     }
@@ -102,8 +105,9 @@ public record EpochLedger(
     }
 
     /**
- * Returns true if this member stepped down in the previous epoch and the new history includes its final generation.
- */
+     * Returns true if this member stepped down in the previous epoch and the new history includes
+     * its final generation.
+     */
     boolean handedOverCleanly(Generation floor) {
         return stepDown.map(completed ->
                         completed.epoch().equals(writer)
@@ -112,9 +116,7 @@ public record EpochLedger(
                 .orElse(false);
     }
 
-    /**
- * Returns true if this member may write while it holds a valid lease.
- */
+    /** Returns true if this member may write while it holds a valid lease. */
     boolean isWriter() {
         return role.equals(Optional.of(Role.Primary))
                 && writer.equals(epochSeen)
@@ -122,9 +124,10 @@ public record EpochLedger(
     }
 
     /**
- * Returns the agent's next action.
- * @param promote the generation that a new primary starts from
- */
+     * Returns the agent's next action.
+     *
+     * @param promote the generation that a new primary starts from
+     */
     AgentAction nextAction(Optional<Generation> promote) {
         if (role.isEmpty()) {
             return new AgentAction.Wait("waiting for the VolumeGroup spec of epoch " + epochSeen);
@@ -135,7 +138,9 @@ public record EpochLedger(
                 if (writer.equals(Epoch.NONE)) {
                     yield new AgentAction.ServeAsSecondary();
                 }
-                yield writer.equals(epochSeen) ? new AgentAction.StepDown() : new AgentAction.PreserveDivergence(writer);
+                yield writer.equals(epochSeen)
+                        ? new AgentAction.StepDown()
+                        : new AgentAction.PreserveDivergence(writer);
             }
         };
     }

@@ -5,8 +5,8 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationId;
-import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.mover.GenerationSender;
 
 import org.slf4j.Logger;
@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Replicates a primary's newest snapshot generation to its targets. Each target has at most one transfer in flight, on its own virtual thread, so a slow target delays neither snapshots nor other targets. Thread-safe.
+ * Replicates a primary's newest snapshot generation to its targets. Each target has at most one
+ * transfer in flight, on its own virtual thread, so a slow target delays neither snapshots nor
+ * other targets. Thread-safe.
  */
 final class GenerationReplicator {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationReplicator.class);
@@ -34,9 +36,7 @@ final class GenerationReplicator {
     /** Guarded by this. */
     private final Map<ClusterName, TargetProgress> progressByTarget = new TreeMap<>();
 
-    /**
- * The replication progress of one target.
- */
+    /** The replication progress of one target. */
     private static final class TargetProgress {
         private boolean inFlight;
         private GenerationId acknowledged =
@@ -56,14 +56,19 @@ final class GenerationReplicator {
     }
 
     /**
- * Starts a transfer to every idle target that lacks the newest generation of {@code epoch}.
- * @return the errors of the most recent transfers, or an empty string
- */
+     * Starts a transfer to every idle target that lacks the newest generation of {@code epoch}.
+     *
+     * @return the errors of the most recent transfers, or an empty string
+     */
     synchronized String send(List<VolumeGroup.Target> targets, Epoch epoch) {
-        progressByTarget.keySet().retainAll(targets.stream().map(VolumeGroup.Target::member).toList());
+        progressByTarget
+                .keySet()
+                .retainAll(targets.stream().map(VolumeGroup.Target::member).toList());
         List<String> failures = new ArrayList<>();
         for (VolumeGroup.Target target : targets) {
-            TargetProgress progress = progressByTarget.computeIfAbsent(target.member(), member -> new TargetProgress());
+            TargetProgress progress =
+                    progressByTarget.computeIfAbsent(
+                            target.member(), member -> new TargetProgress());
             if (!progress.failure.isEmpty()) {
                 failures.add(target.member() + ": " + progress.failure);
             }
@@ -91,7 +96,8 @@ final class GenerationReplicator {
                         network.connect(
                                 new InetSocketAddress(target.address(), target.port()),
                                 options.transferTimeout())) {
-            GenerationSender.TransferStats stats = sender.send(socket, store, pin.manifest(), epoch);
+            GenerationSender.TransferStats stats =
+                    sender.send(socket, store, pin.manifest(), epoch);
             sent = pin.manifest().id();
             LOG.debug(
                     "event=generation-sent group={} id={} to={} pages={} bytes={}",
@@ -118,13 +124,12 @@ final class GenerationReplicator {
         }
     }
 
-    /**
- * Returns the newest generation that each target has acknowledged.
- */
+    /** Returns the newest generation that each target has acknowledged. */
     synchronized List<VolumeGroup.TargetProgress> acknowledged() {
         return progressByTarget.entrySet().stream()
                 .map(progress ->
-                        new VolumeGroup.TargetProgress(progress.getKey(), progress.getValue().acknowledged.number()))
+                        new VolumeGroup.TargetProgress(
+                                progress.getKey(), progress.getValue().acknowledged.number()))
                 .toList();
     }
 }

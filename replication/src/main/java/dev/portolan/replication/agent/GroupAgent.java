@@ -6,11 +6,11 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.StagedGeneration;
-import dev.portolan.replication.mover.TransferHello;
 import dev.portolan.replication.mover.ReceiverPolicy;
+import dev.portolan.replication.mover.TransferHello;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +22,9 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Reconciles one VolumeGroup object inside a member cluster.
- * 
- * <p>One lock serializes changes to the ledger and the stored generations. Application writes and lease renewals do not wait for that lock.
+ *
+ * <p>One lock serializes changes to the ledger and the stored generations. Application writes and
+ * lease renewals do not wait for that lock.
  */
 final class GroupAgent {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAgent.class);
@@ -69,17 +70,17 @@ final class GroupAgent {
         return desired;
     }
 
-    /**
- * Returns the lease duration of the latest spec, at least one second.
- */
+    /** Returns the lease duration of the latest spec, at least one second. */
     Duration leaseDuration() {
-        return desired.map(volumeGroup -> Duration.ofSeconds(Math.max(1, volumeGroup.spec().leaseSeconds())))
+        return desired.map(volumeGroup ->
+                        Duration.ofSeconds(Math.max(1, volumeGroup.spec().leaseSeconds())))
                 .orElse(Duration.ofSeconds(1));
     }
 
     /**
- * Records the latest VolumeGroup for the next {@link #reconcile}. Ignores a spec with a stale epoch.
- */
+     * Records the latest VolumeGroup for the next {@link #reconcile}. Ignores a spec with a stale
+     * epoch.
+     */
     void setDesired(VolumeGroup newest) {
         Epoch epochSeen = ledger.get().epochSeen();
         if (newest.spec().epoch().compareTo(epochSeen) >= 0) {
@@ -100,8 +101,9 @@ final class GroupAgent {
     }
 
     /**
- * Renews the lease if this member is the primary. Stops writes if the Lease shows a newer epoch.
- */
+     * Renews the lease if this member is the primary. Stops writes if the Lease shows a newer
+     * epoch.
+     */
     void renewLease() {
         Optional<Epoch> newerEpoch = leaseRenewer.renew(leaseDuration());
         if (newerEpoch.isPresent()) {
@@ -115,8 +117,9 @@ final class GroupAgent {
     }
 
     /**
- * Applies the latest spec to the ledger and runs the next action. Failures appear in the status message.
- */
+     * Applies the latest spec to the ledger and runs the next action. Failures appear in the status
+     * message.
+     */
     void reconcile() {
         lock.lock();
         try {
@@ -165,7 +168,9 @@ final class GroupAgent {
             }
             case AgentAction.StepDown() -> {
                 if (!current.hasSteppedDown()) {
-                    ledger.update(current.withStepDown(snapshotter.takeSnapshot(volumeGroup, current.epochSeen())));
+                    ledger.update(
+                            current.withStepDown(
+                                    snapshotter.takeSnapshot(volumeGroup, current.epochSeen())));
                 }
                 return replicator.send(spec.sendTo(), current.epochSeen());
             }
@@ -179,9 +184,7 @@ final class GroupAgent {
         return "";
     }
 
-    /**
- * Accepts or rejects a transfer that a peer offers.
- */
+    /** Accepts or rejects a transfer that a peer offers. */
     ReceiverPolicy.Decision admit(TransferHello hello) {
         return admission()
                 .rejectionReason(hello)
@@ -232,6 +235,8 @@ final class GroupAgent {
     private String statusMessage(Optional<String> denial) {
         String problem = message.isEmpty() ? denial.orElse("") : message;
         String divergence = handover.divergenceMessage();
-        return problem.isEmpty() || divergence.isEmpty() ? problem + divergence : problem + "; " + divergence;
+        return problem.isEmpty() || divergence.isEmpty()
+                ? problem + divergence
+                : problem + "; " + divergence;
     }
 }

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Takes the periodic snapshots (generations) of a volume group on its primary. Callers hold the lock of the {@link GroupAgent}.
+ * Takes the periodic snapshots (generations) of a volume group on its primary. Callers hold the
+ * lock of the {@link GroupAgent}.
  */
 final class GroupSnapshotter {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshotter.class);
@@ -32,28 +33,29 @@ final class GroupSnapshotter {
         this.generations = generations;
     }
 
-    /**
- * Makes the next snapshot due at once. Called after the volumes' content was replaced.
- */
+    /** Makes the next snapshot due at once. Called after the volumes' content was replaced. */
     void resetInterval() {
         lastSnapshotTime = Optional.empty();
     }
 
     /**
- * Returns true if the group is writable and the snapshot interval has elapsed, or the clock went backwards.
- */
+     * Returns true if the group is writable and the snapshot interval has elapsed, or the clock
+     * went backwards.
+     */
     boolean isDue(VolumeGroup.Spec spec) {
         Instant now = ports.clock().wall().instant();
         return gate.denialReason().isEmpty()
-                && lastSnapshotTime.map(previous ->
+                && lastSnapshotTime
+                        .map(previous ->
                                 !previous.plusSeconds(spec.intervalSeconds()).isAfter(now)
                                         || previous.isAfter(now))
                         .orElse(true);
     }
 
     /**
- * Takes a snapshot and returns its number. Writes are frozen during the copy, but not during the fsync.
- */
+     * Takes a snapshot and returns its number. Writes are frozen during the copy, but not during
+     * the fsync.
+     */
     Generation takeSnapshot(VolumeGroup volumeGroup, Epoch epoch) {
         Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
         Generation number = nextGeneration(volumeGroup.spec().promote().orElse(Generation.NONE));
@@ -75,7 +77,11 @@ final class GroupSnapshotter {
 
     private Generation nextGeneration(Generation floor) {
         Generation newest =
-                generations.newest().map(GenerationManifest::id).map(GenerationId::number).orElse(floor);
+                generations
+                        .newest()
+                        .map(GenerationManifest::id)
+                        .map(GenerationId::number)
+                        .orElse(floor);
         return (newest.compareTo(floor) > 0 ? newest : floor).next();
     }
 }

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The write gate of one volume group. Application writes hold a shared lock. Snapshots and ledger changes take it exclusively, and so wait for writes in flight. Thread-safe.
+ * The write gate of one volume group. Application writes hold a shared lock. Snapshots and ledger
+ * changes take it exclusively, and so wait for writes in flight. Thread-safe.
  */
 final class GroupWriteGate {
     private final AgentClock clock;
@@ -31,9 +32,7 @@ final class GroupWriteGate {
         return fence;
     }
 
-    /**
- * Returns the reason why writes are currently denied, or empty if they are permitted.
- */
+    /** Returns the reason why writes are currently denied, or empty if they are permitted. */
     Optional<String> denialReason() {
         return fence.denialReason(clock.nanos().getAsLong(), clock.wall().instant(), writeMargin);
     }
@@ -42,7 +41,9 @@ final class GroupWriteGate {
         try {
             if (!lock.readLock().tryLock(freezeTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 return new WriteGate.Denied(
-                        "writes have been frozen for a snapshot for more than " + freezeTimeout.toSeconds() + " s");
+                        "writes have been frozen for a snapshot for more than "
+                                + freezeTimeout.toSeconds()
+                                + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -61,9 +62,7 @@ final class GroupWriteGate {
         }
     }
 
-    /**
- * Runs an action while no write is in flight or can start.
- */
+    /** Runs an action while no write is in flight or can start. */
     <T> T whileFrozen(Supplier<T> action) {
         lock.writeLock().lock();
         try {
@@ -73,9 +72,7 @@ final class GroupWriteGate {
         }
     }
 
-    /**
- * Updates the fence while writes are frozen.
- */
+    /** Updates the fence while writes are frozen. */
     void updateWhileFrozen(UnaryOperator<WriteFence> change) {
         whileFrozen(() -> {
             update(change);
@@ -83,9 +80,7 @@ final class GroupWriteGate {
         });
     }
 
-    /**
- * Updates the fence without waiting for writes or snapshots. Used for lease renewals.
- */
+    /** Updates the fence without waiting for writes or snapshots. Used for lease renewals. */
     synchronized void update(UnaryOperator<WriteFence> change) {
         fence = change.apply(fence);
     }

@@ -10,9 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * The file that stores a {@link EpochLedger}. Writes replace it atomically.
- */
+/** The file that stores a {@link EpochLedger}. Writes replace it atomically. */
 final class LedgerFile {
     static final String NAME = "ledger.json";
     private final Path file;
@@ -33,9 +31,7 @@ final class LedgerFile {
         }
     }
 
-    /**
- * Writes the ledger and returns once it is durable.
- */
+    /** Writes the ledger and returns once it is durable. */
     void write(EpochLedger ledger) {
         try {
             DurableFileOps.replaceAtomically(file, Json.document(ledger).toBytes());

@@ -4,8 +4,8 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.StagedGeneration;
 
 import org.slf4j.Logger;
@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 import java.util.Optional;
 
 /**
- * A member's stored snapshot generations of one volume group, and whether the newest has been verified. Updates require the lock of the {@link GroupAgent}; reads are safe from any thread.
+ * A member's stored snapshot generations of one volume group, and whether the newest has been
+ * verified. Updates require the lock of the {@link GroupAgent}; reads are safe from any thread.
  */
 final class LocalGenerations {
     private static final Logger LOG = LoggerFactory.getLogger(LocalGenerations.class);
@@ -41,8 +42,9 @@ final class LocalGenerations {
     }
 
     /**
- * On the first call, verifies the newest generation left by an earlier process, and quarantines it if it is corrupt.
- */
+     * On the first call, verifies the newest generation left by an earlier process, and quarantines
+     * it if it is corrupt.
+     */
     void verifyOnce() {
         if (startupCheckDone) {
             return;
@@ -60,17 +62,13 @@ final class LocalGenerations {
         startupCheckDone = true;
     }
 
-    /**
- * Commits a generation whose digests were computed or checked during staging.
- */
+    /** Commits a generation whose digests were computed or checked during staging. */
     void commit(StagedGeneration staged) {
         staged.commit();
         verified = true;
     }
 
-    /**
- * Deletes the generations that are not part of the spec's history, once per epoch.
- */
+    /** Deletes the generations that are not part of the spec's history, once per epoch. */
     void dropDiverged(VolumeGroup.Spec spec) {
         if (!cleanedUpEpoch.equals(spec.epoch())) {
             dropDiverged(spec.epoch(), spec.promote().orElse(Generation.NONE));
@@ -78,8 +76,9 @@ final class LocalGenerations {
     }
 
     /**
- * Records that a generation was restored into the volumes, and deletes those that diverge from it.
- */
+     * Records that a generation was restored into the volumes, and deletes those that diverge from
+     * it.
+     */
     void markRestored(Epoch epoch, GenerationManifest manifest) {
         verified = true;
         dropDiverged(epoch, manifest.id().number());

@@ -6,21 +6,17 @@ import dev.portolan.model.volume.VolumeGroup;
 import java.util.List;
 
 /**
- * The volume agent's client for the Kubernetes API of its own member cluster. Calls block with a timeout, and throw {@link dev.portolan.replication.ReplicationException} if the request fails. Thread-safe.
+ * The volume agent's client for the Kubernetes API of its own member cluster. Calls block with a
+ * timeout, and throw {@link dev.portolan.replication.ReplicationException} if the request fails.
+ * Thread-safe.
  */
 public interface MemberVolumeApi {
-    /**
- * Lists the VolumeGroup objects in all namespaces, skipping invalid ones.
- */
+    /** Lists the VolumeGroup objects in all namespaces, skipping invalid ones. */
     List<VolumeGroup> listGroups();
 
-    /**
- * Replaces the status of a VolumeGroup and leaves its spec unchanged.
- */
+    /** Replaces the status of a VolumeGroup and leaves its spec unchanged. */
     void writeStatus(VolumeGroup group, VolumeGroup.Status status);
 
-    /**
- * Creates the PersistentVolumeClaim unless it exists.
- */
+    /** Creates the PersistentVolumeClaim unless it exists. */
     void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage);
 }

@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The write gate of a member cluster. Routes each write to the gate of its volume group, which decides from local clocks and persisted state, without a network call. Writes to claims outside any group are always permitted.
+ * The write gate of a member cluster. Routes each write to the gate of its volume group, which
+ * decides from local clocks and persisted state, without a network call. Writes to claims outside
+ * any group are always permitted.
  */
 public final class MemberWriteGate implements WriteGate {
     private record Claim(Namespace namespace, String name) {}
 
     private final Map<Claim, GroupWriteGate> gates = new ConcurrentHashMap<>();
 
-    /**
- * Routes all future writes to the ledger's claims through {@code gate}.
- */
+    /** Routes all future writes to the ledger's claims through {@code gate}. */
     void register(EpochLedger ledger, GroupWriteGate gate) {
         for (String claim : ledger.claims()) {
             gates.put(new Claim(ledger.namespace(), claim), gate);

@@ -5,13 +5,9 @@ package dev.portolan.replication.agent;
  */
 @FunctionalInterface
 public interface PauseBarrier {
-    /**
- * A barrier that never blocks.
- */
+    /** A barrier that never blocks. */
     PauseBarrier NEVER_PAUSED = () -> {};
 
-    /**
- * Blocks until the member is running.
- */
+    /** Blocks until the member is running. */
     void await() throws InterruptedException;
 }

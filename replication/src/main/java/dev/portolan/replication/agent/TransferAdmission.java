@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /**
  * The rules by which a member accepts or rejects a snapshot generation that a peer offers. Pure.
+ *
  * @param self the receiving member
  * @param primary the primary according to the receiver's own VolumeGroup spec
  * @param newest the newest generation that the receiver has
@@ -19,14 +20,17 @@ record TransferAdmission(
         EpochLedger ledger,
         Optional<ClusterName> primary,
         Optional<GenerationId> newest) {
-    /**
- * Returns the reason to reject the transfer, or empty to accept it.
- */
+    /** Returns the reason to reject the transfer, or empty to accept it. */
     Optional<String> rejectionReason(TransferHello hello) {
         int epochComparison = hello.epoch().compareTo(ledger.epochSeen());
         if (epochComparison < 0) {
             return Optional.of(
-                    "epoch " + hello.epoch() + " is stale: " + self + " has seen epoch " + ledger.epochSeen());
+                    "epoch "
+                            + hello.epoch()
+                            + " is stale: "
+                            + self
+                            + " has seen epoch "
+                            + ledger.epochSeen());
         }
         if (epochComparison > 0) {
             return Optional.of(self + " has not seen epoch " + hello.epoch() + " yet");
@@ -35,8 +39,7 @@ record TransferAdmission(
             return Optional.of(self + " is not a secondary in epoch " + hello.epoch());
         }
         if (!primary.equals(Optional.of(hello.sender()))) {
-            return Optional.of(
-                    hello.sender() + " is not the primary of epoch " + hello.epoch());
+            return Optional.of(hello.sender() + " is not the primary of epoch " + hello.epoch());
         }
         if (!ledger.writer().equals(Epoch.NONE)) {
             return Optional.of(self + " has not yet preserved its own unreplicated writes");

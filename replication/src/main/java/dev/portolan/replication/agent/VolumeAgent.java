@@ -6,8 +6,8 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.mover.GenerationReceiver;
-import dev.portolan.replication.mover.TransferHello;
 import dev.portolan.replication.mover.ReceiverPolicy;
+import dev.portolan.replication.mover.TransferHello;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +25,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The volume agent of one member cluster. Provides the write gate, reconciles the member's VolumeGroup objects, renews leases, and takes, sends and receives snapshot generations.
- * 
- * <p>The agent keeps running through API and peer failures. After a restart it loads its persisted state before it exposes the gate. {@link #close} stops its threads; protected volumes then stay writable for at most one lease duration.
+ * The volume agent of one member cluster. Provides the write gate, reconciles the member's
+ * VolumeGroup objects, renews leases, and takes, sends and receives snapshot generations.
+ *
+ * <p>The agent keeps running through API and peer failures. After a restart it loads its persisted
+ * state before it exposes the gate. {@link #close} stops its threads; protected volumes then stay
+ * writable for at most one lease duration.
  */
 public final class VolumeAgent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeAgent.class);
@@ -44,12 +47,15 @@ public final class VolumeAgent implements AutoCloseable {
     private final GenerationReceiver receiver;
     private final int advertisedPort;
 
-    private VolumeAgent(ClusterName self, AgentPorts ports, Path dataDirectory, VolumeAgentOptions options) {
+    private VolumeAgent(
+            ClusterName self, AgentPorts ports, Path dataDirectory, VolumeAgentOptions options) {
         this.self = self;
         this.ports = ports;
         this.dataDirectory = dataDirectory;
         this.options = options;
-        loops = new AgentLoops("volume-agent-" + self, ports.pauseBarrier(), options.pollInterval());
+        loops =
+                new AgentLoops(
+                        "volume-agent-" + self, ports.pauseBarrier(), options.pollInterval());
         try {
             Files.createDirectories(dataDirectory);
             listener = ports.network().listen();
@@ -63,10 +69,11 @@ public final class VolumeAgent implements AutoCloseable {
     }
 
     /**
- * Starts the agent, and returns once the gate reflects the persisted state.
- * @param dataDirectory a persistent directory for the agent's exclusive use
- * @throws ReplicationException if the directory or the listener cannot be opened
- */
+     * Starts the agent, and returns once the gate reflects the persisted state.
+     *
+     * @param dataDirectory a persistent directory for the agent's exclusive use
+     * @throws ReplicationException if the directory or the listener cannot be opened
+     */
     public static VolumeAgent start(
             ClusterName self, AgentPorts ports, Path dataDirectory, VolumeAgentOptions options) {
         var agent = new VolumeAgent(self, ports, dataDirectory, options);
@@ -80,16 +87,12 @@ public final class VolumeAgent implements AutoCloseable {
         return agent;
     }
 
-    /**
- * Returns the gate that every write to a claim of this member must pass.
- */
+    /** Returns the gate that every write to a claim of this member must pass. */
     public WriteGate gate() {
         return gate;
     }
 
-    /**
- * Returns the local port on which the agent receives generations.
- */
+    /** Returns the local port on which the agent receives generations. */
     public int receiverPort() {
         return listener.getLocalPort();
     }
@@ -119,7 +122,8 @@ public final class VolumeAgent implements AutoCloseable {
                 dispatch(volumeGroup);
             }
         } catch (ReplicationException e) {
-            LOG.debug("event=volume-group-list-failed member={} reason=\"{}\"", self, e.getMessage());
+            LOG.debug(
+                    "event=volume-group-list-failed member={} reason=\"{}\"", self, e.getMessage());
         }
         return options.pollInterval();
     }
@@ -132,7 +136,10 @@ public final class VolumeAgent implements AutoCloseable {
                 Path directory =
                         dataDirectory.resolve(
                                 name.namespace() + "_" + name.application() + "_" + name.group());
-                agent = startGroup(EpochLedger.initial(name.toString(), volumeGroup.namespace()), directory);
+                agent =
+                        startGroup(
+                                EpochLedger.initial(name.toString(), volumeGroup.namespace()),
+                                directory);
             }
             agent.setDesired(volumeGroup);
         } catch (IllegalArgumentException | ReplicationException e) {
@@ -150,9 +157,7 @@ public final class VolumeAgent implements AutoCloseable {
         return options.pollInterval();
     }
 
-    /**
- * Returns the task that renews a group's lease. It logs only when the outcome changes.
- */
+    /** Returns the task that renews a group's lease. It logs only when the outcome changes. */
     private Supplier<Duration> leaseRenewalTask(GroupAgent group) {
         var lastError = new AtomicReference<>("");
         return () -> {
@@ -175,9 +180,7 @@ public final class VolumeAgent implements AutoCloseable {
         };
     }
 
-    /**
- * Returns the task that writes a group's status when it has changed.
- */
+    /** Returns the task that writes a group's status when it has changed. */
     private Supplier<Duration> statusTask(GroupAgent group) {
         var lastWritten = new AtomicReference<>(VolumeGroup.Status.EMPTY);
         return () -> {

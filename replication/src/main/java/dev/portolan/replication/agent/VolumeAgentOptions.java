@@ -7,11 +7,13 @@ import java.util.Optional;
 
 /**
  * Options of a volume agent.
+ *
  * @param pollInterval the time between reads of the VolumeGroup objects
  * @param writeMargin the time before lease expiry in which no write may start
  * @param freezeTimeout the time that a write waits for a snapshot before it is denied
  * @param transferTimeout the idle timeout of a transfer
- * @param key the key with which agents authenticate each other; if empty, any client that reaches the port is trusted
+ * @param key the key with which agents authenticate each other; if empty, any client that reaches
+ *     the port is trusted
  */
 public record VolumeAgentOptions(
         Duration pollInterval,
@@ -27,9 +29,7 @@ public record VolumeAgentOptions(
                     Duration.ofSeconds(20),
                     Optional.empty());
 
-    /**
- * Timings for the demo: the agent polls five times per second.
- */
+    /** Timings for the demo: the agent polls five times per second. */
     public static final VolumeAgentOptions DEMO =
             new VolumeAgentOptions(
                     Duration.ofMillis(200),

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Prepares a member's volumes for a change of primary: preserves local writes that may not have been replicated, and restores a snapshot generation on promotion. Callers hold the lock of the {@link GroupAgent}.
+ * Prepares a member's volumes for a change of primary: preserves local writes that may not have
+ * been replicated, and restores a snapshot generation on promotion. Callers hold the lock of the
+ * {@link GroupAgent}.
  */
 final class VolumeHandover {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeHandover.class);
@@ -28,16 +30,15 @@ final class VolumeHandover {
         this.generations = generations;
     }
 
-    /**
- * Returns a status message about the most recently preserved writes, or an empty string.
- */
+    /** Returns a status message about the most recently preserved writes, or an empty string. */
     String divergenceMessage() {
         return divergenceMessage;
     }
 
     /**
- * Creates missing claims and restores generation {@code from}, or a newer one of the same history, into them.
- */
+     * Creates missing claims and restores generation {@code from}, or a newer one of the same
+     * history, into them.
+     */
     void promote(VolumeGroup volumeGroup, EpochLedger ledger, Generation from) {
         for (VolumeGroup.ClaimStorage storage : volumeGroup.spec().storage()) {
             ports.member().ensureClaim(volumeGroup.namespace(), storage);
@@ -51,7 +52,11 @@ final class VolumeHandover {
                         .or(() -> generations.store().find(from))
                         .orElseThrow(() ->
                                 new ReplicationException(
-                                        "generation " + from + " of " + ledger.group() + " is not stored on this member"));
+                                        "generation "
+                                                + from
+                                                + " of "
+                                                + ledger.group()
+                                                + " is not stored on this member"));
         generations.store().restore(manifest, directories);
         generations.markRestored(ledger.epochSeen(), manifest);
         LOG.info(
@@ -62,17 +67,21 @@ final class VolumeHandover {
     }
 
     /**
- * Returns a generation that the previous primary delivered after the leader chose {@code from}. It is complete and from the previous epoch, so it extends the same history.
- */
+     * Returns a generation that the previous primary delivered after the leader chose {@code from}.
+     * It is complete and from the previous epoch, so it extends the same history.
+     */
     private Optional<GenerationManifest> newerFromPreviousEpoch(Epoch epoch, Generation from) {
-        return generations.newest()
+        return generations
+                .newest()
                 .filter(newest -> newest.id().epoch().next().equals(epoch))
                 .filter(newest -> newest.id().number().compareTo(from) > 0);
     }
 
     /**
- * Copies the volumes to a divergence directory if they may hold unreplicated writes. Skips the copy after a clean step-down, or if they equal the generation that the new primary starts from.
- */
+     * Copies the volumes to a divergence directory if they may hold unreplicated writes. Skips the
+     * copy after a clean step-down, or if they equal the generation that the new primary starts
+     * from.
+     */
     void preserveDivergence(VolumeGroup volumeGroup, EpochLedger ledger) {
         Epoch writerEpoch = ledger.writer();
         Generation floor = volumeGroup.spec().promote().orElse(Generation.NONE);
@@ -82,16 +91,27 @@ final class VolumeHandover {
         Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
         boolean fullyReplicated =
                 writerEpoch.next().equals(ledger.epochSeen())
-                        && generations.store()
+                        && generations
+                                .store()
                                 .find(floor)
-                                .map(manifest -> generations.store().matchesVolumes(manifest, directories))
+                                .map(manifest ->
+                                        generations.store().matchesVolumes(manifest, directories))
                                 .orElse(false);
         if (!fullyReplicated) {
             Path divergenceDirectory =
-                    generations.store().preserveDivergence(writerEpoch, ports.clock().wall().instant(), directories);
+                    generations
+                            .store()
+                            .preserveDivergence(
+                                    writerEpoch, ports.clock().wall().instant(), directories);
             divergenceMessage =
-                    "unreplicated writes of epoch " + writerEpoch + " are preserved in " + divergenceDirectory.getFileName();
-            LOG.warn("event=divergence-kept group={} folder={}", ledger.group(), divergenceDirectory);
+                    "unreplicated writes of epoch "
+                            + writerEpoch
+                            + " are preserved in "
+                            + divergenceDirectory.getFileName();
+            LOG.warn(
+                    "event=divergence-kept group={} folder={}",
+                    ledger.group(),
+                    divergenceDirectory);
         }
     }
 }

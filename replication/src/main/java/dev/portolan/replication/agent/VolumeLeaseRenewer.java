@@ -10,9 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * Renews the lease of one volume group while this member is its primary. Not thread-safe.
- */
+/** Renews the lease of one volume group while this member is its primary. Not thread-safe. */
 final class VolumeLeaseRenewer {
     private final ClusterName self;
     private final GroupName group;
@@ -21,7 +19,12 @@ final class VolumeLeaseRenewer {
     private final GroupWriteGate gate;
     private Optional<LeaseApi.VersionedLease> cached = Optional.empty();
 
-    VolumeLeaseRenewer(ClusterName self, GroupName group, LeaseApi api, AgentClock clock, GroupWriteGate gate) {
+    VolumeLeaseRenewer(
+            ClusterName self,
+            GroupName group,
+            LeaseApi api,
+            AgentClock clock,
+            GroupWriteGate gate) {
         this.self = self;
         this.group = group;
         this.api = api;
@@ -30,9 +33,11 @@ final class VolumeLeaseRenewer {
     }
 
     /**
- * Renews the lease if this member holds it, with one retry after a conflict.
- * @return the lease's epoch if it is newer than any this member has seen, which means that the member was deposed
- */
+     * Renews the lease if this member holds it, with one retry after a conflict.
+     *
+     * @return the lease's epoch if it is newer than any this member has seen, which means that the
+     *     member was deposed
+     */
     Optional<Epoch> renew(Duration duration) {
         EpochLedger ledger = gate.fence().ledger();
         if (!ledger.role().equals(Optional.of(Role.Primary))) {
@@ -72,7 +77,8 @@ final class VolumeLeaseRenewer {
         cached = Optional.empty();
         cached = api.renew(current, new VolumeLease(group, epoch, self, duration));
         if (cached.isPresent()) {
-            gate.update(fence -> fence.withRenewal(new WriteFence.Lease(epoch, nanos, wall, duration)));
+            gate.update(
+                    fence -> fence.withRenewal(new WriteFence.Lease(epoch, nanos, wall, duration)));
         }
         return cached.isPresent();
     }

@@ -8,22 +8,21 @@ import java.util.Optional;
 
 /**
  * The immutable state that decides whether this member may write a volume group at a given time.
- * 
- * <p>A lease is timed on the member's own clocks from <em>before</em> the renewal request was sent. A leader that later overwrites the Lease therefore knows when it expires at the latest. The lease's age is the greater of its monotonic and wall-clock ages, because a suspend stops the first clock and an adjustment moves the second.
+ *
+ * <p>A lease is timed on the member's own clocks from <em>before</em> the renewal request was sent.
+ * A leader that later overwrites the Lease therefore knows when it expires at the latest. The
+ * lease's age is the greater of its monotonic and wall-clock ages, because a suspend stops the
+ * first clock and an adjustment moves the second.
  */
 public record WriteFence(EpochLedger ledger, Optional<Lease> lease) {
-    /**
- * A renewed lease, with its start on both local clocks.
- */
+    /** A renewed lease, with its start on both local clocks. */
     public record Lease(Epoch epoch, long startNanos, Instant startTime, Duration duration) {}
 
     static WriteFence closed(EpochLedger ledger) {
         return new WriteFence(ledger, Optional.empty());
     }
 
-    /**
- * Replaces the ledger, and drops the lease if the epoch or the role changed.
- */
+    /** Replaces the ledger, and drops the lease if the epoch or the role changed. */
     WriteFence withLedger(EpochLedger next) {
         boolean leaseStillValid =
                 next.epochSeen().equals(ledger.epochSeen()) && next.role().equals(ledger.role());
@@ -37,8 +36,9 @@ public record WriteFence(EpochLedger ledger, Optional<Lease> lease) {
     }
 
     /**
- * Shortens the current lease. Called before a renewal is sent, because a shorter duration may be stored even if the response is lost.
- */
+     * Shortens the current lease. Called before a renewal is sent, because a shorter duration may
+     * be stored even if the response is lost.
+     */
     WriteFence limitLeaseTo(Duration duration) {
         return new WriteFence(
                 ledger,
@@ -53,13 +53,18 @@ public record WriteFence(EpochLedger ledger, Optional<Lease> lease) {
     }
 
     /**
- * Returns the reason why writes are denied, or empty if they are permitted.
- * @param margin the time before lease expiry in which no write may start
- */
+     * Returns the reason why writes are denied, or empty if they are permitted.
+     *
+     * @param margin the time before lease expiry in which no write may start
+     */
     Optional<String> denialReason(long nanos, Instant wall, Duration margin) {
         if (!ledger.isWriter()) {
             return Optional.of(
-                    ledger.group() + " is not writable on this member" + ledger.role().map(role -> ": " + role).orElse("") + " in epoch " + ledger.epochSeen());
+                    ledger.group()
+                            + " is not writable on this member"
+                            + ledger.role().map(role -> ": " + role).orElse("")
+                            + " in epoch "
+                            + ledger.epochSeen());
         }
         if (lease.isEmpty()) {
             return Optional.of(

@@ -1,11 +1,5 @@
 package dev.portolan.replication.controller;
 
-import dev.portolan.replication.recovery.ReconcileTime;
-import dev.portolan.replication.ReplicationOptions;
-import dev.portolan.replication.view.PlacementVerdictCache;
-import dev.portolan.replication.view.ApplicationView;
-import dev.portolan.replication.view.ApplicationViewReader;
-
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
@@ -21,6 +15,11 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.recovery.ReconcileTime;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationViewReader;
+import dev.portolan.replication.view.PlacementVerdictCache;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,9 +36,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The controller for ProtectedApplication objects. While this node is the leader, it reconciles every application periodically.
- * 
- * <p>Each reconciliation has its own virtual thread, so slow members delay only their own applications. {@link #close} stops the loop and waits for reconciliations in flight.
+ * The controller for ProtectedApplication objects. While this node is the leader, it reconciles
+ * every application periodically.
+ *
+ * <p>Each reconciliation has its own virtual thread, so slow members delay only their own
+ * applications. {@link #close} stops the loop and waits for reconciliations in flight.
  */
 public final class ReplicationController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationController.class);
@@ -61,9 +62,7 @@ public final class ReplicationController implements AutoCloseable {
     private final long startNanos = System.nanoTime();
     private final Thread loop;
 
-    /**
- * Reconciler state, valid only in the leader term that produced it.
- */
+    /** Reconciler state, valid only in the leader term that produced it. */
     private record TermState(Term term, ReplicationReconciler.State state) {}
 
     private ReplicationController(
@@ -97,9 +96,11 @@ public final class ReplicationController implements AutoCloseable {
     }
 
     /**
- * Starts the controller, which idles until this node is the leader.
- * @param placements finds the clusters where a workload could run, and thus where a replica is useful
- */
+     * Starts the controller, which idles until this node is the leader.
+     *
+     * @param placements finds the clusters where a workload could run, and thus where a replica is
+     *     useful
+     */
     public static ReplicationController start(
             ResourceStore store,
             MemberPort members,
@@ -136,7 +137,10 @@ public final class ReplicationController implements AutoCloseable {
         try {
             states.keySet().removeIf(key -> store.get(key, ReadConsistency.LOCAL).isEmpty());
             for (StoredObject stored :
-                    store.list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE, ReadConsistency.LOCAL)
+                    store.list(
+                                    ResourceType.PROTECTED_APPLICATIONS,
+                                    Namespace.NONE,
+                                    ReadConsistency.LOCAL)
                             .items()) {
                 if (inFlight.add(stored.key())) {
                     workers.execute(() -> reconcile(stored, term));
@@ -153,7 +157,8 @@ public final class ReplicationController implements AutoCloseable {
         try {
             ApplicationView view =
                     reader.read(ProtectedApplication.readWithinLimits(stored.content()));
-            ReplicationReconciler.Result result = reconciler.reconcile(stateOf(stored.key(), term), view, now(), term);
+            ReplicationReconciler.Result result =
+                    reconciler.reconcile(stateOf(stored.key(), term), view, now(), term);
             states.put(stored.key(), new TermState(term, result.state()));
             runner.run(stored, result.effects(), term);
         } catch (StoreException e) {

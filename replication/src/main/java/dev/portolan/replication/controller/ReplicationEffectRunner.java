@@ -1,8 +1,5 @@
 package dev.portolan.replication.controller;
 
-import dev.portolan.replication.view.ApplicationViewReader;
-import dev.portolan.replication.recovery.ReplicationEffect;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.MemberException;
@@ -20,6 +17,8 @@ import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.view.ApplicationViewReader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +28,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Executes the effects of one reconciliation against the store, the Raft log and the member clusters. Does not retry: the next reconciliation requests a failed effect again.
+ * Executes the effects of one reconciliation against the store, the Raft log and the member
+ * clusters. Does not retry: the next reconciliation requests a failed effect again.
  */
 final class ReplicationEffectRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationEffectRunner.class);
@@ -59,7 +59,8 @@ final class ReplicationEffectRunner {
                     switch (effect) {
                         case ReplicationEffect.RaiseEpoch raise -> raiseEpoch(raise, term);
                         case ReplicationEffect.SealLease seal -> sealLease(seal);
-                        case ReplicationEffect.UpdateStatus update -> updateStatus(application, update);
+                        case ReplicationEffect.UpdateStatus update ->
+                                updateStatus(application, update);
                         case ReplicationEffect.ApplySpec apply -> {
                             applySpec(apply, term);
                             yield true;

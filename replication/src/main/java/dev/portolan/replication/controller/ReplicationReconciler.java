@@ -1,20 +1,19 @@
 package dev.portolan.replication.controller;
 
-import dev.portolan.replication.status.ProtectionStatusChange;
-import dev.portolan.replication.recovery.RecoveryContext;
-import dev.portolan.replication.recovery.ReplicationEffect;
-import dev.portolan.replication.recovery.ReconcileTime;
-import dev.portolan.replication.ReplicationOptions;
-import dev.portolan.replication.view.ApplicationView;
-import dev.portolan.replication.recovery.RecoveryDecider;
-import dev.portolan.replication.recovery.GroupDecision;
-import dev.portolan.replication.status.ProtectionStatusBuilder;
-
 import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication.Status;
-import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.recovery.ReconcileTime;
+import dev.portolan.replication.recovery.RecoveryContext;
+import dev.portolan.replication.recovery.RecoveryDecider;
+import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.status.ProtectionStatusBuilder;
+import dev.portolan.replication.status.ProtectionStatusChange;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,10 +23,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reconciles one protected application, as a pure function {@code (state, view, now) → (state, effects)}. The state holds only timers, so a new leader can start from {@link State#INITIAL} at any point.
+ * Reconciles one protected application, as a pure function {@code (state, view, now) → (state,
+ * effects)}. The state holds only timers, so a new leader can start from {@link State#INITIAL} at
+ * any point.
  */
 public final class ReplicationReconciler {
-    
 
     private final ReplicationOptions options;
     private final RecoveryDecider decider;
@@ -37,23 +37,20 @@ public final class ReplicationReconciler {
         decider = new RecoveryDecider(options);
     }
 
-    /**
- * The timers passed from one reconciliation to the next.
- */
+    /** The timers passed from one reconciliation to the next. */
     public static final class State {
         public static final State INITIAL = new State(Map.of(), Optional.empty());
         private final Map<GroupName, WaitTimers> timersByGroup;
         private final Optional<Duration> lastStatusUpdate;
 
-        private State(Map<GroupName, WaitTimers> timersByGroup, Optional<Duration> lastStatusUpdate) {
+        private State(
+                Map<GroupName, WaitTimers> timersByGroup, Optional<Duration> lastStatusUpdate) {
             this.timersByGroup = Map.copyOf(timersByGroup);
             this.lastStatusUpdate = lastStatusUpdate;
         }
     }
 
-    /**
- * The next state and the effects to execute.
- */
+    /** The next state and the effects to execute. */
     public record Result(State state, List<ReplicationEffect> effects) {
         public Result {
             effects = List.copyOf(effects);
@@ -61,15 +58,19 @@ public final class ReplicationReconciler {
     }
 
     /**
- * Decides the next step of every volume group, and adds a status update if one is due.
- * @param term the term of the leader that executes the effects
- */
+     * Decides the next step of every volume group, and adds a status update if one is due.
+     *
+     * @param term the term of the leader that executes the effects
+     */
     public Result reconcile(State state, ApplicationView view, ReconcileTime now, Term term) {
         if (view.policy().isEmpty()) {
             Status before = view.application().status();
             Status status = ProtectionStatusBuilder.withoutPolicy(view.application(), now.wall());
             return new Result(
-                    state, status.equals(before) ? List.of() : List.of(new ReplicationEffect.UpdateStatus(status)));
+                    state,
+                    status.equals(before)
+                            ? List.of()
+                            : List.of(new ReplicationEffect.UpdateStatus(status)));
         }
         var context = new RecoveryContext(view, view.policy().get().spec(), term, now);
         Map<GroupName, WaitTimers> timersByGroup = new HashMap<>();
@@ -86,7 +87,9 @@ public final class ReplicationReconciler {
             return new Result(state, List.of());
         }
         Status before = view.application().status();
-        var change = new ProtectionStatusChange(before, ProtectionStatusBuilder.build(context, before, decisions));
+        var change =
+                new ProtectionStatusChange(
+                        before, ProtectionStatusBuilder.build(context, before, decisions));
         Optional<Duration> lastStatusUpdate = state.lastStatusUpdate;
         if (isStatusUpdateDue(change, lastStatusUpdate, now)) {
             effects.add(new ReplicationEffect.UpdateStatus(change.after()));
@@ -96,11 +99,14 @@ public final class ReplicationReconciler {
         return new Result(new State(timersByGroup, lastStatusUpdate), effects);
     }
 
-    private boolean isStatusUpdateDue(ProtectionStatusChange change, Optional<Duration> lastStatusUpdate, ReconcileTime now) {
+    private boolean isStatusUpdateDue(
+            ProtectionStatusChange change, Optional<Duration> lastStatusUpdate, ReconcileTime now) {
         return !change.before().equals(change.after())
                 && (change.isSignificant()
-                        || lastStatusUpdate.map(last ->
-                                        last.plus(options.statusInterval()).compareTo(now.uptime()) <= 0)
+                        || lastStatusUpdate
+                                .map(last ->
+                                        last.plus(options.statusInterval()).compareTo(now.uptime())
+                                                <= 0)
                                 .orElse(true));
     }
 }

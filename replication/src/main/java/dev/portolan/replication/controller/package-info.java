@@ -1,5 +1,6 @@
 /**
- * The replication controller that runs on the leader of the control cluster: reads each protected application, reconciles it, and executes the resulting effects.
+ * The replication controller that runs on the leader of the control cluster: reads each protected
+ * application, reconciles it, and executes the resulting effects.
  */
 @NullMarked
 package dev.portolan.replication.controller;

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * File system operations for snapshot storage: crash-safe writes, fsync, recursive deletion and POSIX permissions.
+ * File system operations for snapshot storage: crash-safe writes, fsync, recursive deletion and
+ * POSIX permissions.
  */
 public final class DurableFileOps {
     private static final PosixFilePermission[] PERMISSIONS_BY_BIT = {
@@ -36,9 +37,7 @@ public final class DurableFileOps {
 
     private DurableFileOps() {}
 
-    /**
- * Replaces a file so that after a crash it has either the old or the new content.
- */
+    /** Replaces a file so that after a crash it has either the old or the new content. */
     public static void replaceAtomically(Path file, byte[] content) throws IOException {
         Path staged = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel =
@@ -57,9 +56,7 @@ public final class DurableFileOps {
         sync(parent(file));
     }
 
-    /**
- * Calls fsync on a file or directory.
- */
+    /** Calls fsync on a file or directory. */
     static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
@@ -67,8 +64,9 @@ public final class DurableFileOps {
     }
 
     /**
- * Creates a directory and its missing ancestors, and syncs each parent so that they survive a crash.
- */
+     * Creates a directory and its missing ancestors, and syncs each parent so that they survive a
+     * crash.
+     */
     public static void createDirectories(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
@@ -80,9 +78,10 @@ public final class DurableFileOps {
     }
 
     /**
- * Syncs every file in a tree, then every directory.
- * @param alreadySynced files to skip
- */
+     * Syncs every file in a tree, then every directory.
+     *
+     * @param alreadySynced files to skip
+     */
     static void syncTree(Path root, Set<Path> alreadySynced) throws IOException {
         List<Path> directories = new ArrayList<>();
         var syncer = new ParallelFsync();
@@ -114,9 +113,7 @@ public final class DurableFileOps {
         }
     }
 
-    /**
- * Deletes a directory tree if it exists, without following symbolic links.
- */
+    /** Deletes a directory tree if it exists, without following symbolic links. */
     static void deleteRecursively(Path root) throws IOException {
         if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
             deleteContents(root);
@@ -124,9 +121,7 @@ public final class DurableFileOps {
         }
     }
 
-    /**
- * Deletes everything inside a directory, without following symbolic links.
- */
+    /** Deletes everything inside a directory, without following symbolic links. */
     static void deleteContents(Path root) throws IOException {
         Files.walkFileTree(
                 root,
@@ -169,8 +164,9 @@ public final class DurableFileOps {
     }
 
     /**
- * Sets and syncs a directory's permissions. Opens it first, because the new mode may forbid reading.
- */
+     * Sets and syncs a directory's permissions. Opens it first, because the new mode may forbid
+     * reading.
+     */
     static void setDirectoryPermissions(Path directory, int permissions) throws IOException {
         if (permissions(directory) != permissions) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

@@ -9,16 +9,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The identity of a snapshot generation. Includes the epoch, because different primaries may use the same number. Ordered by epoch, then by number.
+ * The identity of a snapshot generation. Includes the epoch, because different primaries may use
+ * the same number. Ordered by epoch, then by number.
  */
 public record GenerationId(Epoch epoch, Generation number) implements Comparable<GenerationId> {
     private static final Pattern DIRECTORY_NAME = Pattern.compile("e(\\d+)-g(\\d+)");
     private static final Comparator<GenerationId> ORDER =
             Comparator.comparing(GenerationId::epoch).thenComparing(GenerationId::number);
 
-    /**
- * Parses a name such as {@code e5-g41}, or returns empty if it has another form.
- */
+    /** Parses a name such as {@code e5-g41}, or returns empty if it has another form. */
     static Optional<GenerationId> parse(String directoryName) {
         Matcher matcher = DIRECTORY_NAME.matcher(directoryName);
         return matcher.matches()
@@ -34,9 +33,7 @@ public record GenerationId(Epoch epoch, Generation number) implements Comparable
         return ORDER.compare(this, other);
     }
 
-    /**
- * Returns the generation's directory name, such as {@code e5-g41}.
- */
+    /** Returns the generation's directory name, such as {@code e5-g41}. */
     @Override
     public String toString() {
         return "e" + epoch + "-g" + number;

@@ -17,9 +17,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The directory layout of a {@link GenerationStore}: {@code e5-g41} (epoch 5, generation 41) with {@code manifest} and {@code content/CLAIM/PATH}, plus {@code staging-…}, {@code divergence-e5} and {@code damaged-e5-g41}.
- * 
- * <p>A generation is added or removed by one atomic rename. Callers must not use the same directory from two threads.
+ * The directory layout of a {@link GenerationStore}: {@code e5-g41} (epoch 5, generation 41) with
+ * {@code manifest} and {@code content/CLAIM/PATH}, plus {@code staging-…}, {@code divergence-e5}
+ * and {@code damaged-e5-g41}.
+ *
+ * <p>A generation is added or removed by one atomic rename. Callers must not use the same directory
+ * from two threads.
  */
 final class GenerationLayout {
     static final String MANIFEST = "manifest";
@@ -39,8 +42,9 @@ final class GenerationLayout {
     }
 
     /**
- * Returns the complete generations. Deletes leftover staging directories, and quarantines generations with a missing or invalid manifest.
- */
+     * Returns the complete generations. Deletes leftover staging directories, and quarantines
+     * generations with a missing or invalid manifest.
+     */
     Map<GenerationId, GenerationManifest> recover() throws IOException {
         Map<GenerationId, GenerationManifest> complete = new TreeMap<>();
         DurableFileOps.createDirectories(root);
@@ -67,9 +71,7 @@ final class GenerationLayout {
         }
     }
 
-    /**
- * Corruption of one generation. Any other {@link IOException} is treated as a disk failure.
- */
+    /** Corruption of one generation. Any other {@link IOException} is treated as a disk failure. */
     private static final class CorruptGenerationException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -88,7 +90,8 @@ final class GenerationLayout {
         try {
             GenerationManifest manifest = GenerationManifest.parse(bytes);
             if (!manifest.id().equals(id) || !manifest.group().equals(group)) {
-                throw new IOException("the manifest belongs to " + manifest.id() + " of " + manifest.group());
+                throw new IOException(
+                        "the manifest belongs to " + manifest.id() + " of " + manifest.group());
             }
             return manifest;
         } catch (IOException e) {
@@ -112,26 +115,23 @@ final class GenerationLayout {
         return Files.createTempDirectory(root, STAGING_PREFIX + name + "-");
     }
 
-    /**
- * Atomically renames an already synced directory, and syncs the store's root.
- */
+    /** Atomically renames an already synced directory, and syncs the store's root. */
     void rename(Path directory, Path target) throws IOException {
         Files.move(directory, target, StandardCopyOption.ATOMIC_MOVE);
         DurableFileOps.sync(root);
     }
 
     /**
- * Removes a generation by a durable rename, then deletes its files. {@link #recover} cleans up any that remain.
- */
+     * Removes a generation by a durable rename, then deletes its files. {@link #recover} cleans up
+     * any that remain.
+     */
     void delete(GenerationId id) throws IOException {
         Path trash = createStagingDirectory(id + "-gone");
         rename(directory(id), trash.resolve(CONTENT));
         discard(trash);
     }
 
-    /**
- * Moves a corrupt generation aside for inspection, replacing any earlier quarantined one.
- */
+    /** Moves a corrupt generation aside for inspection, replacing any earlier quarantined one. */
     void quarantine(GenerationId id, String reason) throws IOException {
         for (Path path : list()) {
             if (String.valueOf(path.getFileName()).startsWith(DAMAGED_PREFIX)) {
@@ -151,7 +151,10 @@ final class GenerationLayout {
         try {
             DurableFileOps.deleteRecursively(staging);
         } catch (IOException e) {
-            LOG.warn("event=staging-cleanup-failed directory={} reason=\"{}\"", staging, e.getMessage());
+            LOG.warn(
+                    "event=staging-cleanup-failed directory={} reason=\"{}\"",
+                    staging,
+                    e.getMessage());
         }
     }
 }

@@ -19,19 +19,19 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The table of contents of a snapshot generation. The encoding includes the digest of every page, so {@link #digest} identifies the whole content. The same versioned encoding is used on disk and on the wire.
+ * The table of contents of a snapshot generation. The encoding includes the digest of every page,
+ * so {@link #digest} identifies the whole content. The same versioned encoding is used on disk and
+ * on the wire.
+ *
  * @param snapshotTime the time at which writes were frozen, on the primary's wall clock
  * @param entries the entries, with directories before their contents
  */
-public record GenerationManifest(GroupName group, GenerationId id, Instant snapshotTime, List<ManifestEntry> entries) {
-    /**
- * The version of the binary encoding.
- */
+public record GenerationManifest(
+        GroupName group, GenerationId id, Instant snapshotTime, List<ManifestEntry> entries) {
+    /** The version of the binary encoding. */
     static final int VERSION = 1;
 
-    /**
- * The maximum size of an encoded manifest, enough for about 256 GiB of content.
- */
+    /** The maximum size of an encoded manifest, enough for about 256 GiB of content. */
     public static final int MAX_BYTES = 256 << 20;
 
     private static final int MAGIC = 0x50_47_45_4e; // PGEN
@@ -65,18 +65,17 @@ public record GenerationManifest(GroupName group, GenerationId id, Instant snaps
         return entry.claim() + "/" + entry.path();
     }
 
-    /**
- * Returns the total size of all files.
- */
+    /** Returns the total size of all files. */
     public long contentBytes() {
         return entries.stream()
-                .mapToLong(entry -> entry instanceof ManifestEntry.RegularFile file ? file.pages().sizeBytes() : 0)
+                .mapToLong(entry ->
+                        entry instanceof ManifestEntry.RegularFile file
+                                ? file.pages().sizeBytes()
+                                : 0)
                 .sum();
     }
 
-    /**
- * Encodes the manifest, followed by the SHA-256 of the encoding.
- */
+    /** Encodes the manifest, followed by the SHA-256 of the encoding. */
     public byte[] toBytes() {
         var buffer = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(buffer)) {
@@ -119,9 +118,10 @@ public record GenerationManifest(GroupName group, GenerationId id, Instant snaps
     }
 
     /**
- * Decodes the output of {@link #toBytes}.
- * @throws IOException if the bytes are truncated, corrupt or of an unsupported version
- */
+     * Decodes the output of {@link #toBytes}.
+     *
+     * @throws IOException if the bytes are truncated, corrupt or of an unsupported version
+     */
     public static GenerationManifest parse(byte[] bytes) throws IOException {
         if (bytes.length < DIGEST_BYTES || bytes.length > MAX_BYTES) {
             throw new IOException("invalid manifest size: " + bytes.length + " bytes");
@@ -170,7 +170,8 @@ public record GenerationManifest(GroupName group, GenerationId id, Instant snaps
                 long size = in.readLong();
                 long digestBytes = PageDigests.pageCount(size) * (long) PageDigests.DIGEST_BYTES;
                 if (size < 0 || digestBytes > in.available()) {
-                    throw new IOException("invalid size of " + path + " in manifest: " + size + " bytes");
+                    throw new IOException(
+                            "invalid size of " + path + " in manifest: " + size + " bytes");
                 }
                 yield new ManifestEntry.RegularFile(
                         claim,
@@ -182,9 +183,7 @@ public record GenerationManifest(GroupName group, GenerationId id, Instant snaps
         };
     }
 
-    /**
- * Returns the SHA-256 of the encoding, in hexadecimal.
- */
+    /** Returns the SHA-256 of the encoding, in hexadecimal. */
     public String digest() {
         byte[] bytes = toBytes();
         return HexFormat.of().formatHex(bytes, bytes.length - DIGEST_BYTES, bytes.length);

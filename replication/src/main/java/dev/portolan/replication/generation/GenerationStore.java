@@ -19,16 +19,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The on-disk store of one volume group's snapshot generations on one member. Each has {@code e5-g41/manifest} and {@code e5-g41/content/CLAIM/PATH}.
- * 
- * <p>A generation is built in {@code staging-…}, synced, and published by an atomic rename. Removal is also a rename, so a power loss never leaves a partial generation. Generations are immutable. The store retains the newest {@link #RETAINED_GENERATIONS}, and the last corrupt one as {@code damaged-e5-g41} for inspection.
- * 
+ * The on-disk store of one volume group's snapshot generations on one member. Each has {@code
+ * e5-g41/manifest} and {@code e5-g41/content/CLAIM/PATH}.
+ *
+ * <p>A generation is built in {@code staging-…}, synced, and published by an atomic rename. Removal
+ * is also a rename, so a power loss never leaves a partial generation. Generations are immutable.
+ * The store retains the newest {@link #RETAINED_GENERATIONS}, and the last corrupt one as {@code
+ * damaged-e5-g41} for inspection.
+ *
  * <p>Thread-safe. Throws {@link ReplicationException} on I/O errors.
  */
 public final class GenerationStore {
-    /**
- * The number of generations that pruning retains.
- */
+    /** The number of generations that pruning retains. */
     public static final int RETAINED_GENERATIONS = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(GenerationStore.class);
@@ -43,15 +45,15 @@ public final class GenerationStore {
     private final Map<GenerationId, Integer> pinCounts = new HashMap<>();
 
     private GenerationStore(
-            GroupName group, GenerationLayout layout, Map<GenerationId, GenerationManifest> complete) {
+            GroupName group,
+            GenerationLayout layout,
+            Map<GenerationId, GenerationManifest> complete) {
         this.group = group;
         this.layout = layout;
         this.complete = new TreeMap<>(complete);
     }
 
-    /**
- * Opens the store in {@code root}, and cleans up after a crash.
- */
+    /** Opens the store in {@code root}, and cleans up after a crash. */
     public static GenerationStore open(GroupName group, Path root) {
         var layout = new GenerationLayout(group, root);
         try {
@@ -65,25 +67,22 @@ public final class GenerationStore {
         return group;
     }
 
-    /**
- * Returns the newest complete generation.
- */
+    /** Returns the newest complete generation. */
     public synchronized Optional<GenerationManifest> newest() {
         return complete.isEmpty() ? Optional.empty() : Optional.of(complete.lastEntry().getValue());
     }
 
     /**
- * Returns the generation with this number; if there are several, the one with the highest epoch.
- */
+     * Returns the generation with this number; if there are several, the one with the highest
+     * epoch.
+     */
     public synchronized Optional<GenerationManifest> find(Generation number) {
         return complete.descendingMap().values().stream()
                 .filter(manifest -> manifest.id().number().equals(number))
                 .findFirst();
     }
 
-    /**
- * Protects the newest generation from pruning while it is read.
- */
+    /** Protects the newest generation from pruning while it is read. */
     public synchronized Optional<Pin> pinNewest() {
         return newest().map(manifest -> {
             pinCounts.merge(manifest.id(), 1, Integer::sum);
@@ -91,9 +90,7 @@ public final class GenerationStore {
         });
     }
 
-    /**
- * A handle that protects a generation from pruning until it is closed.
- */
+    /** A handle that protects a generation from pruning until it is closed. */
     public final class Pin implements AutoCloseable {
         private final GenerationManifest manifest;
 
@@ -108,37 +105,39 @@ public final class GenerationStore {
         @Override
         public void close() {
             synchronized (GenerationStore.this) {
-                pinCounts.computeIfPresent(manifest.id(), (id, count) -> count == 1 ? null : count - 1);
+                pinCounts.computeIfPresent(
+                        manifest.id(), (id, count) -> count == 1 ? null : count - 1);
             }
         }
     }
 
-    /**
- * Returns the path of a file in a complete generation.
- */
+    /** Returns the path of a file in a complete generation. */
     public Path file(GenerationId id, ManifestEntry.RegularFile entry) {
         return GenerationLayout.contentPath(layout.directory(id), entry);
     }
 
     /**
- * Copies the volumes into a staging directory. The caller freezes writes during this call, and can resume them before {@link StagedGeneration#commit}.
- * @param claimDirectories the volume directories, by claim name
- */
-    public StagedGeneration stageSnapshot(GenerationId id, Instant snapshotTime, Map<String, Path> claimDirectories) {
+     * Copies the volumes into a staging directory. The caller freezes writes during this call, and
+     * can resume them before {@link StagedGeneration#commit}.
+     *
+     * @param claimDirectories the volume directories, by claim name
+     */
+    public StagedGeneration stageSnapshot(
+            GenerationId id, Instant snapshotTime, Map<String, Path> claimDirectories) {
         Path staging = createStagingDirectory(id);
         try {
             List<ManifestEntry> entries =
-                    new LiveVolumes(claimDirectories).copyTo(staging.resolve(GenerationLayout.CONTENT));
-            return new StagedGeneration(this, staging, new GenerationManifest(group, id, snapshotTime, entries));
+                    new LiveVolumes(claimDirectories)
+                            .copyTo(staging.resolve(GenerationLayout.CONTENT));
+            return new StagedGeneration(
+                    this, staging, new GenerationManifest(group, id, snapshotTime, entries));
         } catch (IOException | IllegalArgumentException e) {
             discard(staging);
             throw new ReplicationException("cannot take snapshot " + id + " of " + group, e);
         }
     }
 
-    /**
- * Creates an empty staging directory for a generation that is being received.
- */
+    /** Creates an empty staging directory for a generation that is being received. */
     public StagedGeneration stageIncoming(GenerationManifest manifest) {
         return new StagedGeneration(this, createStagingDirectory(manifest.id()), manifest);
     }
@@ -148,7 +147,8 @@ public final class GenerationStore {
         try {
             staged.makeDurable();
             synchronized (this) {
-                Optional<GenerationManifest> existing = Optional.ofNullable(complete.get(manifest.id()));
+                Optional<GenerationManifest> existing =
+                        Optional.ofNullable(complete.get(manifest.id()));
                 if (existing.equals(Optional.of(manifest))) {
                     discard(staged.directory());
                     return;
@@ -160,7 +160,8 @@ public final class GenerationStore {
                 complete.put(manifest.id(), manifest);
             }
         } catch (IOException e) {
-            throw new ReplicationException("cannot commit generation " + manifest.id() + " of " + group, e);
+            throw new ReplicationException(
+                    "cannot commit generation " + manifest.id() + " of " + group, e);
         }
         prune();
     }
@@ -185,8 +186,9 @@ public final class GenerationStore {
     }
 
     /**
- * Durably deletes the generations of earlier epochs that are numbered above {@code floor}. The new primary started without them, so they are not part of its history.
- */
+     * Durably deletes the generations of earlier epochs that are numbered above {@code floor}. The
+     * new primary started without them, so they are not part of its history.
+     */
     public synchronized void dropDiverged(Epoch epoch, Generation floor) {
         try {
             for (GenerationId id : List.copyOf(complete.keySet())) {
@@ -200,9 +202,7 @@ public final class GenerationStore {
         }
     }
 
-    /**
- * Moves a corrupt generation aside for inspection.
- */
+    /** Moves a corrupt generation aside for inspection. */
     public synchronized void quarantine(GenerationManifest manifest) {
         try {
             if (complete.containsKey(manifest.id())) {
@@ -210,7 +210,8 @@ public final class GenerationStore {
                 complete.remove(manifest.id());
             }
         } catch (IOException e) {
-            throw new ReplicationException("cannot quarantine " + manifest.id() + " of " + group, e);
+            throw new ReplicationException(
+                    "cannot quarantine " + manifest.id() + " of " + group, e);
         }
     }
 
@@ -229,21 +230,22 @@ public final class GenerationStore {
     }
 
     /**
- * Verifies a generation and replaces the volumes' content with it. Safe to repeat after an interruption.
- * @param claimDirectories the volume directories, by claim name
- */
+     * Verifies a generation and replaces the volumes' content with it. Safe to repeat after an
+     * interruption.
+     *
+     * @param claimDirectories the volume directories, by claim name
+     */
     public void restore(GenerationManifest manifest, Map<String, Path> claimDirectories) {
         verify(manifest);
         try {
-            new LiveVolumes(claimDirectories).restore(manifest.entries(), layout.directory(manifest.id()));
+            new LiveVolumes(claimDirectories)
+                    .restore(manifest.entries(), layout.directory(manifest.id()));
         } catch (IOException e) {
             throw new ReplicationException("cannot restore " + manifest.id() + " of " + group, e);
         }
     }
 
-    /**
- * Returns true if the current content of the volumes equals the manifest.
- */
+    /** Returns true if the current content of the volumes equals the manifest. */
     public boolean matchesVolumes(GenerationManifest manifest, Map<String, Path> claimDirectories) {
         try {
             return new LiveVolumes(claimDirectories).scan().equals(manifest.entries());
@@ -253,9 +255,11 @@ public final class GenerationStore {
     }
 
     /**
- * Copies the volumes to {@code divergence-eN} for manual recovery, unless that directory exists. The copy is never deleted automatically.
- * @return the divergence directory
- */
+     * Copies the volumes to {@code divergence-eN} for manual recovery, unless that directory
+     * exists. The copy is never deleted automatically.
+     *
+     * @return the divergence directory
+     */
     public Path preserveDivergence(Epoch epoch, Instant now, Map<String, Path> claimDirectories) {
         Path target = layout.divergenceDirectory(epoch);
         if (Files.exists(target)) {
@@ -267,7 +271,8 @@ public final class GenerationStore {
             layout.rename(staged.directory(), target);
             return target;
         } catch (IOException e) {
-            throw new ReplicationException("cannot preserve the unreplicated writes of " + group, e);
+            throw new ReplicationException(
+                    "cannot preserve the unreplicated writes of " + group, e);
         }
     }
 

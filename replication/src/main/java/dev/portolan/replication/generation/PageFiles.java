@@ -7,22 +7,19 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/**
- * Reads, writes and verifies ranges of fixed-size pages in the files of a snapshot.
- */
+/** Reads, writes and verifies ranges of fixed-size pages in the files of a snapshot. */
 public final class PageFiles {
-    /**
- * Pages per I/O call: enough to amortize the call, and few enough to stay in the CPU cache.
- */
+    /** Pages per I/O call: enough to amortize the call, and few enough to stay in the CPU cache. */
     public static final int BATCH_PAGES = 16;
 
     private PageFiles() {}
 
     /**
- * Reads the pages in {@code [first, end)}.
- * @return the number of bytes read
- * @throws EOFException if the file is too short
- */
+     * Reads the pages in {@code [first, end)}.
+     *
+     * @return the number of bytes read
+     * @throws EOFException if the file is too short
+     */
     public static int read(FileChannel file, PageDigests pages, int first, int end, byte[] target)
             throws IOException {
         int length = pages.length(first, end);
@@ -37,9 +34,7 @@ public final class PageFiles {
         return length;
     }
 
-    /**
- * Writes consecutive pages at the offset of page {@code first}.
- */
+    /** Writes consecutive pages at the offset of page {@code first}. */
     public static void write(FileChannel file, int first, ByteBuffer content) throws IOException {
         long position = (long) first * PageDigests.PAGE_BYTES;
         while (content.hasRemaining()) {
@@ -48,9 +43,10 @@ public final class PageFiles {
     }
 
     /**
- * Verifies a file against its manifest entry.
- * @throws IOException if the size or a page digest does not match
- */
+     * Verifies a file against its manifest entry.
+     *
+     * @throws IOException if the size or a page digest does not match
+     */
     static void verify(Path path, ManifestEntry.RegularFile entry) throws IOException {
         PageDigests pages = entry.pages();
         byte[] buffer = new byte[BATCH_PAGES * PageDigests.PAGE_BYTES];
@@ -65,7 +61,11 @@ public final class PageFiles {
                 int firstMismatch = first + pages.countMatching(first, end, buffer, 0);
                 if (firstMismatch < end) {
                     throw new IOException(
-                            "page " + firstMismatch + " of " + entry.path() + " does not match its digest");
+                            "page "
+                                    + firstMismatch
+                                    + " of "
+                                    + entry.path()
+                                    + " does not match its digest");
                 }
             }
         }

@@ -7,7 +7,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Runs up to {@link #MAX_IN_FLIGHT} fsync calls in the background, so that a journaling file system can cover several with one journal commit. A single thread must submit and await.
+ * Runs up to {@link #MAX_IN_FLIGHT} fsync calls in the background, so that a journaling file system
+ * can cover several with one journal commit. A single thread must submit and await.
  */
 final class ParallelFsync {
     static final int MAX_IN_FLIGHT = 8;
@@ -16,9 +17,7 @@ final class ParallelFsync {
     private final AtomicReference<Optional<IOException>> failure =
             new AtomicReference<>(Optional.empty());
 
-    /**
- * Starts an fsync of a file or directory. Blocks while the maximum number is in flight.
- */
+    /** Starts an fsync of a file or directory. Blocks while the maximum number is in flight. */
     void submit(Path path) {
         permits.acquireUninterruptibly();
         Thread.ofVirtual()
@@ -35,9 +34,10 @@ final class ParallelFsync {
     }
 
     /**
- * Waits until every submitted path is durable.
- * @throws IOException if any fsync has ever failed, with the first failure as its cause
- */
+     * Waits until every submitted path is durable.
+     *
+     * @throws IOException if any fsync has ever failed, with the first failure as its cause
+     */
     void await() throws IOException {
         awaitIdle();
         Optional<IOException> first = failure.get();
@@ -46,9 +46,7 @@ final class ParallelFsync {
         }
     }
 
-    /**
- * Waits until no fsync is in flight, ignoring failures.
- */
+    /** Waits until no fsync is in flight, ignoring failures. */
     void awaitIdle() {
         permits.acquireUninterruptibly(MAX_IN_FLIGHT);
         permits.release(MAX_IN_FLIGHT);

@@ -7,7 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A snapshot generation under construction in a staging directory. Closing it without a commit deletes it. Not thread-safe.
+ * A snapshot generation under construction in a staging directory. Closing it without a commit
+ * deletes it. Not thread-safe.
  */
 public final class StagedGeneration implements AutoCloseable {
     private final GenerationStore store;
@@ -31,9 +32,7 @@ public final class StagedGeneration implements AutoCloseable {
         return directory;
     }
 
-    /**
- * Returns the staging path of a file, and creates its parent directories.
- */
+    /** Returns the staging path of a file, and creates its parent directories. */
     public Path file(ManifestEntry.RegularFile entry) throws IOException {
         Path file = GenerationLayout.contentPath(directory, entry);
         Files.createDirectories(DurableFileOps.parent(file));
@@ -41,32 +40,31 @@ public final class StagedGeneration implements AutoCloseable {
     }
 
     /**
- * Reuses a file of a committed generation by a hard link, which is safe because such files never change.
- */
+     * Reuses a file of a committed generation by a hard link, which is safe because such files
+     * never change.
+     */
     public void hardLink(ManifestEntry.RegularFile entry, Path existing) throws IOException {
         Path file = file(entry);
         Files.createLink(file, existing);
         syncedFiles.add(file);
     }
 
-    /**
- * Starts a background fsync of the data written to a file so far.
- */
+    /** Starts a background fsync of the data written to a file so far. */
     public void startSync(ManifestEntry.RegularFile entry) throws IOException {
         syncer.submit(file(entry));
     }
 
-    /**
- * Starts the final fsync of a fully written file.
- */
+    /** Starts the final fsync of a fully written file. */
     public void finishFile(ManifestEntry.RegularFile entry) throws IOException {
         startSync(entry);
         syncedFiles.add(file(entry));
     }
 
     /**
- * Syncs the generation, publishes it in the store, and prunes all but the newest {@link GenerationStore#RETAINED_GENERATIONS}. If the store has an identical generation, that one stays.
- */
+     * Syncs the generation, publishes it in the store, and prunes all but the newest {@link
+     * GenerationStore#RETAINED_GENERATIONS}. If the store has an identical generation, that one
+     * stays.
+     */
     public void commit() {
         store.commit(this);
         committed = true;

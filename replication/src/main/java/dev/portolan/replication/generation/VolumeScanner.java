@@ -13,14 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Scans a volume's directory into manifest entries. Hashes every byte: size and modification time do not prove that a file is unchanged.
+ * Scans a volume's directory into manifest entries. Hashes every byte: size and modification time
+ * do not prove that a file is unchanged.
  */
 final class VolumeScanner {
     private VolumeScanner() {}
 
-    /**
- * The destination to which files are copied while they are hashed.
- */
+    /** The destination to which files are copied while they are hashed. */
     @FunctionalInterface
     interface CopyTarget {
         OutputStream open(String path) throws IOException;
@@ -28,10 +27,9 @@ final class VolumeScanner {
 
     static final CopyTarget NO_COPY = path -> OutputStream.nullOutputStream();
 
-    /**
- * Returns the entries sorted by path, so directories precede their contents.
- */
-    static List<ManifestEntry> scan(String claim, Path directory, CopyTarget copyTarget) throws IOException {
+    /** Returns the entries sorted by path, so directories precede their contents. */
+    static List<ManifestEntry> scan(String claim, Path directory, CopyTarget copyTarget)
+            throws IOException {
         List<Path> paths = new ArrayList<>();
         Files.walkFileTree(
                 directory,
@@ -59,7 +57,8 @@ final class VolumeScanner {
         return entries;
     }
 
-    private static ManifestEntry scanEntry(String claim, String name, Path path, CopyTarget copyTarget) throws IOException {
+    private static ManifestEntry scanEntry(
+            String claim, String name, Path path, CopyTarget copyTarget) throws IOException {
         if (Files.isSymbolicLink(path)) {
             return new ManifestEntry.Symlink(claim, name, Files.readSymbolicLink(path).toString());
         }
@@ -68,11 +67,16 @@ final class VolumeScanner {
         }
         if (!Files.isRegularFile(path)) {
             throw new IOException(
-                    "cannot snapshot " + claim + "/" + name + ": not a regular file, directory or symbolic link");
+                    "cannot snapshot "
+                            + claim
+                            + "/"
+                            + name
+                            + ": not a regular file, directory or symbolic link");
         }
         try (InputStream in = Files.newInputStream(path);
                 OutputStream out = copyTarget.open(name)) {
-            return new ManifestEntry.RegularFile(claim, name, DurableFileOps.permissions(path), digestAndCopy(in, out));
+            return new ManifestEntry.RegularFile(
+                    claim, name, DurableFileOps.permissions(path), digestAndCopy(in, out));
         }
     }
 
@@ -85,7 +89,8 @@ final class VolumeScanner {
         while (length > 0) {
             out.write(buffer, 0, length);
             for (int offset = 0; offset < length; offset += PageDigests.PAGE_BYTES) {
-                PageDigests.digest(buffer, offset, Math.min(PageDigests.PAGE_BYTES, length - offset), digest);
+                PageDigests.digest(
+                        buffer, offset, Math.min(PageDigests.PAGE_BYTES, length - offset), digest);
                 digests.writeBytes(digest);
             }
             size += length;

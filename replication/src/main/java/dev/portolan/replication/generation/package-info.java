@@ -1,5 +1,6 @@
 /**
- * On-disk storage of generations, the numbered snapshots of a volume group: manifests, page digests, atomic commit, and restore.
+ * On-disk storage of generations, the numbered snapshots of a volume group: manifests, page
+ * digests, atomic commit, and restore.
  */
 @NullMarked
 package dev.portolan.replication.generation;

@@ -17,9 +17,13 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
 /**
- * The time-limited permission to write one volume group, stored as a {@code coordination.k8s.io/v1 Lease} with the epoch in an annotation.
- * 
- * <p>The holder's agent renews it. On an epoch change the controller <em>seals</em> it: it overwrites the epoch and holder, so that the old holder's renewals conflict. {@code renewTime} is informational and never decides expiry.
+ * The time-limited permission to write one volume group, stored as a {@code coordination.k8s.io/v1
+ * Lease} with the epoch in an annotation.
+ *
+ * <p>The holder's agent renews it. On an epoch change the controller <em>seals</em> it: it
+ * overwrites the epoch and holder, so that the old holder's renewals conflict. {@code renewTime} is
+ * informational and never decides expiry.
+ *
  * @param duration the validity in whole seconds, counted from just before a renewal is sent
  */
 public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Duration duration) {
@@ -41,25 +45,27 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
     }
 
     /**
- * Parses a Lease object.
- * @throws DocumentException if it is not a valid volume lease
- */
+     * Parses a Lease object.
+     *
+     * @throws DocumentException if it is not a valid volume lease
+     */
     public static VolumeLease read(Document document) {
         try {
             return new VolumeLease(
                     GroupName.parse(document.annotations().getOrDefault(GROUP_ANNOTATION, "")),
-                    new Epoch(Long.parseLong(document.annotations().getOrDefault(EPOCH_ANNOTATION, ""))),
+                    new Epoch(
+                            Long.parseLong(
+                                    document.annotations().getOrDefault(EPOCH_ANNOTATION, ""))),
                     new ClusterName(document.text("spec", "holderIdentity")),
                     Duration.ofSeconds(document.at("spec", "leaseDurationSeconds").asLong()));
         } catch (IllegalArgumentException e) {
             throw new DocumentException(
-                    "", "Lease " + document.name() + " is not a valid volume lease: " + e.getMessage());
+                    "",
+                    "Lease " + document.name() + " is not a valid volume lease: " + e.getMessage());
         }
     }
 
-    /**
- * Returns a new Lease object with {@code now} as its renewal time.
- */
+    /** Returns a new Lease object with {@code now} as its renewal time. */
     public Document toDocument(Instant now) {
         ObjectNode lease =
                 Json.mapper()
@@ -77,8 +83,9 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
     }
 
     /**
- * Returns {@code current} with this lease's values and a new renewal time. Other fields are preserved.
- */
+     * Returns {@code current} with this lease's values and a new renewal time. Other fields are
+     * preserved.
+     */
     public Document mergeInto(Document current, Instant now) {
         return current.edit(root -> {
             root.withObject("/metadata")

@@ -1,9 +1,9 @@
 package dev.portolan.replication.mover;
 
-import dev.portolan.replication.generation.ManifestEntry;
 import dev.portolan.replication.generation.GenerationId;
-import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.GenerationStore;
+import dev.portolan.replication.generation.ManifestEntry;
 import dev.portolan.replication.generation.PageDigests;
 import dev.portolan.replication.generation.PageFiles;
 import dev.portolan.replication.generation.StagedGeneration;
@@ -27,23 +27,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Assembles an incoming snapshot generation. Reuses unchanged data from the newest local generation and requests the rest. Every received page is verified against the manifest. Not thread-safe.
+ * Assembles an incoming snapshot generation. Reuses unchanged data from the newest local generation
+ * and requests the rest. Every received page is verified against the manifest. Not thread-safe.
  */
 final class GenerationAssembler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationAssembler.class);
 
-    /**
- * Large files are synced as they arrive, so that the final fsync is short.
- */
+    /** Large files are synced as they arrive, so that the final fsync is short. */
     private static final long SYNC_INTERVAL_BYTES = 32 << 20;
 
     private final GenerationStore store;
     private final GenerationManifest manifest;
     private final StagedGeneration staged;
 
-    /**
- * The pages still expected, by the file's index in the manifest.
- */
+    /** The pages still expected, by the file's index in the manifest. */
     private final Map<Integer, BitSet> missingByEntry = new HashMap<>();
 
     private final byte[] buffer = new byte[PageFiles.BATCH_PAGES * PageDigests.PAGE_BYTES];
@@ -61,17 +58,13 @@ final class GenerationAssembler implements AutoCloseable {
         return staged;
     }
 
-    /**
- * A callback that is invoked repeatedly during the potentially long copy of local pages.
- */
+    /** A callback that is invoked repeatedly during the potentially long copy of local pages. */
     @FunctionalInterface
     interface KeepAlive {
         void tick() throws IOException;
     }
 
-    /**
- * Stages the data that is available locally, and returns the page ranges to request.
- */
+    /** Stages the data that is available locally, and returns the page ranges to request. */
     List<PageRange> reuseLocalPages(KeepAlive keepAlive) throws IOException {
         Optional<GenerationManifest> base = store.newest();
         Map<String, ManifestEntry.RegularFile> baseFiles = new HashMap<>();
@@ -110,7 +103,11 @@ final class GenerationAssembler implements AutoCloseable {
         return missingPages;
     }
 
-    private BitSet reuse(ManifestEntry.RegularFile fileEntry, GenerationId base, ManifestEntry.RegularFile baseFile, KeepAlive keepAlive)
+    private BitSet reuse(
+            ManifestEntry.RegularFile fileEntry,
+            GenerationId base,
+            ManifestEntry.RegularFile baseFile,
+            KeepAlive keepAlive)
             throws IOException {
         Path source = store.file(base, baseFile);
         try (FileChannel from = FileChannel.open(source, StandardOpenOption.READ)) {
@@ -124,7 +121,9 @@ final class GenerationAssembler implements AutoCloseable {
                             staged.file(fileEntry),
                             StandardOpenOption.CREATE_NEW,
                             StandardOpenOption.WRITE)) {
-                BitSet missingPages = copyUnchangedPages(fileEntry.pages(), baseFile.pages(), from, to, keepAlive);
+                BitSet missingPages =
+                        copyUnchangedPages(
+                                fileEntry.pages(), baseFile.pages(), from, to, keepAlive);
                 if (missingPages.isEmpty()) {
                     staged.finishFile(fileEntry);
                 }
@@ -137,11 +136,16 @@ final class GenerationAssembler implements AutoCloseable {
     }
 
     /**
- * Copies the unchanged pages that still match their digests.
- * @return the pages that must be requested
- */
+     * Copies the unchanged pages that still match their digests.
+     *
+     * @return the pages that must be requested
+     */
     private BitSet copyUnchangedPages(
-            PageDigests newPages, PageDigests basePages, FileChannel from, FileChannel to, KeepAlive keepAlive)
+            PageDigests newPages,
+            PageDigests basePages,
+            FileChannel from,
+            FileChannel to,
+            KeepAlive keepAlive)
             throws IOException {
         BitSet missingPages = new BitSet();
         long size = from.size();
@@ -159,7 +163,8 @@ final class GenerationAssembler implements AutoCloseable {
             if (end > first) {
                 PageFiles.read(from, basePages, first, end, buffer);
                 verifiedEnd += newPages.countMatching(first, end, buffer, 0);
-                PageFiles.write(to, first, ByteBuffer.wrap(buffer, 0, newPages.length(first, verifiedEnd)));
+                PageFiles.write(
+                        to, first, ByteBuffer.wrap(buffer, 0, newPages.length(first, verifiedEnd)));
             }
             if (verifiedEnd == end && end > first) {
                 first = end;
@@ -180,13 +185,12 @@ final class GenerationAssembler implements AutoCloseable {
         }
     }
 
-    /**
- * Verifies and writes a segment of requested pages.
- */
+    /** Verifies and writes a segment of requested pages. */
     void writeSegment(PageSegment segment) throws IOException {
         BitSet missingPages = missingByEntry.get(segment.entryIndex());
         if (missingPages == null
-                || !(manifest.entries().get(segment.entryIndex()) instanceof ManifestEntry.RegularFile fileEntry)) {
+                || !(manifest.entries().get(segment.entryIndex())
+                        instanceof ManifestEntry.RegularFile fileEntry)) {
             throw new IOException("received pages of a file that was not requested");
         }
         ByteBuffer bytes = segment.content();
@@ -198,15 +202,24 @@ final class GenerationAssembler implements AutoCloseable {
                 || missingPages.nextClearBit(first) < end
                 || fileEntry.pages().length(first, end) != length) {
             throw new IOException(
-                    "the segment at page " + first + " of " + fileEntry.path() + " does not match a requested range");
+                    "the segment at page "
+                            + first
+                            + " of "
+                            + fileEntry.path()
+                            + " does not match a requested range");
         }
         int verifiedCount =
-                fileEntry.pages()
+                fileEntry
+                        .pages()
                         .countMatching(
                                 first, end, bytes.array(), bytes.arrayOffset() + bytes.position());
         if (verifiedCount < end - first) {
             throw new IOException(
-                    "page " + (first + verifiedCount) + " of " + fileEntry.path() + " does not match its digest");
+                    "page "
+                            + (first + verifiedCount)
+                            + " of "
+                            + fileEntry.path()
+                            + " does not match its digest");
         }
         PageFiles.write(open(segment.entryIndex(), fileEntry), first, bytes);
         missingPages.clear(first, end);
@@ -222,10 +235,9 @@ final class GenerationAssembler implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the channel of an entry's file, which stays open for subsequent segments.
- */
-    private FileChannel open(int entryIndex, ManifestEntry.RegularFile fileEntry) throws IOException {
+    /** Returns the channel of an entry's file, which stays open for subsequent segments. */
+    private FileChannel open(int entryIndex, ManifestEntry.RegularFile fileEntry)
+            throws IOException {
         if (openFile == null || openEntryIndex != entryIndex) {
             closeFile();
             openFile = FileChannel.open(staged.file(fileEntry), StandardOpenOption.WRITE);
@@ -242,12 +254,14 @@ final class GenerationAssembler implements AutoCloseable {
     }
 
     /**
- * @throws IOException if any requested page has not arrived
- */
+     * @throws IOException if any requested page has not arrived
+     */
     void requireComplete() throws IOException {
         if (!missingByEntry.isEmpty()) {
             throw new IOException(
-                    "received COMMIT while pages of " + missingByEntry.size() + " files are missing");
+                    "received COMMIT while pages of "
+                            + missingByEntry.size()
+                            + " files are missing");
         }
     }
 

@@ -24,14 +24,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * The server side of the data mover: receives snapshot generations from other members' agents until it is closed. Each connection has its own virtual thread. Only complete, verified generations are stored; an aborted transfer leaves nothing behind.
+ * The server side of the data mover: receives snapshot generations from other members' agents until
+ * it is closed. Each connection has its own virtual thread. Only complete, verified generations are
+ * stored; an aborted transfer leaves nothing behind.
  */
 public final class GenerationReceiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationReceiver.class);
 
-    /**
- * Further connections wait in the listen backlog.
- */
+    /** Further connections wait in the listen backlog. */
     static final int MAX_CONNECTIONS = 16;
 
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(500);
@@ -47,7 +47,10 @@ public final class GenerationReceiver implements AutoCloseable {
     private final Thread acceptor;
 
     private GenerationReceiver(
-            ServerSocket listener, ReceiverPolicy policy, Optional<SharedKey> key, Duration timeout) {
+            ServerSocket listener,
+            ReceiverPolicy policy,
+            Optional<SharedKey> key,
+            Duration timeout) {
         this.listener = listener;
         this.policy = policy;
         this.timeout = timeout;
@@ -56,11 +59,15 @@ public final class GenerationReceiver implements AutoCloseable {
     }
 
     /**
- * Starts accepting on a bound socket, and takes ownership of it.
- * @param timeout the idle timeout of a transfer
- */
+     * Starts accepting on a bound socket, and takes ownership of it.
+     *
+     * @param timeout the idle timeout of a transfer
+     */
     public static GenerationReceiver start(
-            ServerSocket listener, ReceiverPolicy policy, Optional<SharedKey> key, Duration timeout) {
+            ServerSocket listener,
+            ReceiverPolicy policy,
+            Optional<SharedKey> key,
+            Duration timeout) {
         var receiver = new GenerationReceiver(listener, policy, key, timeout);
         receiver.acceptor.start();
         return receiver;
@@ -85,9 +92,7 @@ public final class GenerationReceiver implements AutoCloseable {
         }
     }
 
-    /**
- * Avoids a busy loop when accept keeps failing, for example without free file descriptors.
- */
+    /** Avoids a busy loop when accept keeps failing, for example without free file descriptors. */
     private void backOff() {
         try {
             Thread.sleep(ACCEPT_BACKOFF);
@@ -125,20 +130,24 @@ public final class GenerationReceiver implements AutoCloseable {
         out.flush();
     }
 
-    private void receive(DataInputStream in, DataOutputStream out, ManifestFrameReader manifestReader)
+    private void receive(
+            DataInputStream in, DataOutputStream out, ManifestFrameReader manifestReader)
             throws IOException {
         byte[] challenge = handshake.nonce();
         new MoverFrame(MoverFrame.Type.CHALLENGE, challenge).write(out);
         out.flush();
-        MoverHandshake.VerifiedHello verified = handshake.verifyHello(challenge, MoverFrame.expect(in, MoverFrame.Type.HELLO));
+        MoverHandshake.VerifiedHello verified =
+                handshake.verifyHello(challenge, MoverFrame.expect(in, MoverFrame.Type.HELLO));
         TransferHello hello = verified.hello();
         switch (policy.admit(hello)) {
-            case ReceiverPolicy.Refused(String reason) -> throw new TransferRefusedException(reason);
+            case ReceiverPolicy.Refused(String reason) ->
+                    throw new TransferRefusedException(reason);
             case ReceiverPolicy.Admitted admitted -> {
                 handshake.welcomeFrame(challenge, verified.nonce()).write(out);
                 out.flush();
                 GenerationManifest manifest = parseManifest(manifestReader.read(in), hello);
-                try (GenerationAssembler assembler = new GenerationAssembler(admitted.store(), manifest)) {
+                try (GenerationAssembler assembler =
+                        new GenerationAssembler(admitted.store(), manifest)) {
                     requestPages(out, assembler.reuseLocalPages(new KeepAliveSender(out, timeout)));
                     readPages(in, assembler);
                     Optional<String> rejection = admitted.committer().commit(assembler.staged());
@@ -152,27 +161,37 @@ public final class GenerationReceiver implements AutoCloseable {
                         manifest.id(),
                         hello.sender(),
                         manifest.contentBytes());
-                new MoverFrame(MoverFrame.Type.STORED, manifest.digest().getBytes(StandardCharsets.US_ASCII))
+                new MoverFrame(
+                                MoverFrame.Type.STORED,
+                                manifest.digest().getBytes(StandardCharsets.US_ASCII))
                         .write(out);
                 out.flush();
             }
         }
     }
 
-    private static GenerationManifest parseManifest(byte[] bytes, TransferHello hello) throws IOException {
+    private static GenerationManifest parseManifest(byte[] bytes, TransferHello hello)
+            throws IOException {
         GenerationManifest manifest = GenerationManifest.parse(bytes);
         if (!manifest.id().equals(hello.generation())
                 || !manifest.group().equals(hello.group())
                 || !manifest.id().epoch().equals(hello.epoch())) {
             throw new TransferRefusedException(
-                    "the sender announced " + hello.generation() + " of " + hello.group() + " but sent " + manifest.id() + " of " + manifest.group());
+                    "the sender announced "
+                            + hello.generation()
+                            + " of "
+                            + hello.group()
+                            + " but sent "
+                            + manifest.id()
+                            + " of "
+                            + manifest.group());
         }
         return manifest;
     }
 
     /**
- * Sends empty NEED frames while local pages are compared, so that the sender does not time out.
- */
+     * Sends empty NEED frames while local pages are compared, so that the sender does not time out.
+     */
     private static final class KeepAliveSender implements GenerationAssembler.KeepAlive {
         private final DataOutputStream out;
         private final Duration interval;
@@ -193,9 +212,11 @@ public final class GenerationReceiver implements AutoCloseable {
         }
     }
 
-    private static void requestPages(DataOutputStream out, List<PageRange> ranges) throws IOException {
+    private static void requestPages(DataOutputStream out, List<PageRange> ranges)
+            throws IOException {
         for (int start = 0; start < ranges.size(); start += MAX_RANGES_PER_FRAME) {
-            List<PageRange> batch = ranges.subList(start, Math.min(ranges.size(), start + MAX_RANGES_PER_FRAME));
+            List<PageRange> batch =
+                    ranges.subList(start, Math.min(ranges.size(), start + MAX_RANGES_PER_FRAME));
             ByteBuffer payload = ByteBuffer.allocate(batch.size() * PageRange.ENCODED_BYTES);
             batch.forEach(range -> range.write(payload));
             new MoverFrame(MoverFrame.Type.NEED, payload.array()).write(out);
@@ -204,7 +225,8 @@ public final class GenerationReceiver implements AutoCloseable {
         out.flush();
     }
 
-    private static void readPages(DataInputStream in, GenerationAssembler assembler) throws IOException {
+    private static void readPages(DataInputStream in, GenerationAssembler assembler)
+            throws IOException {
         while (true) {
             MoverFrame frame = MoverFrame.read(in);
             switch (frame.type()) {

@@ -3,9 +3,9 @@ package dev.portolan.replication.mover;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.generation.ManifestEntry;
-import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.GenerationStore;
+import dev.portolan.replication.generation.ManifestEntry;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -24,8 +24,10 @@ import java.util.TreeMap;
 
 /**
  * The client side of the data mover: sends one snapshot generation over one connection.
- * 
- * <p>The receiver gets the manifest and requests the pages it lacks, so the sender keeps no state about it. A retry sends the difference from the receiver's last complete generation. Memory use is the manifest, one bit per page, and one segment.
+ *
+ * <p>The receiver gets the manifest and requests the pages it lacks, so the sender keeps no state
+ * about it. A retry sends the difference from the receiver's last complete generation. Memory use
+ * is the manifest, one bit per page, and one segment.
  */
 public final class GenerationSender {
     private static final int MANIFEST_CHUNK_BYTES = 1 << 20;
@@ -38,19 +40,22 @@ public final class GenerationSender {
         handshake = new MoverHandshake(key);
     }
 
-    /**
- * The amount of data that a transfer sent.
- */
+    /** The amount of data that a transfer sent. */
     public record TransferStats(int pages, long bytesOnWire) {}
 
     /**
- * Sends a generation, and returns once the receiver has stored it durably and confirmed its digest.
- * @param socket a connected socket whose read timeout is also applied to writes; the caller closes it
- * @param epoch the epoch in which this member is the primary
- * @throws ReplicationException if the transfer fails or is refused
- */
-    public TransferStats send(Socket socket, GenerationStore store, GenerationManifest manifest, Epoch epoch) {
-        try (var out = new WriteTimeoutOutputStream(socket, Duration.ofMillis(socket.getSoTimeout()))) {
+     * Sends a generation, and returns once the receiver has stored it durably and confirmed its
+     * digest.
+     *
+     * @param socket a connected socket whose read timeout is also applied to writes; the caller
+     *     closes it
+     * @param epoch the epoch in which this member is the primary
+     * @throws ReplicationException if the transfer fails or is refused
+     */
+    public TransferStats send(
+            Socket socket, GenerationStore store, GenerationManifest manifest, Epoch epoch) {
+        try (var out =
+                new WriteTimeoutOutputStream(socket, Duration.ofMillis(socket.getSoTimeout()))) {
             var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
             return transfer(
                     in,
@@ -60,8 +65,7 @@ public final class GenerationSender {
                     epoch);
         } catch (IOException e) {
             throw new ReplicationException(
-                    "cannot send generation " + manifest.id() + " of " + manifest.group(),
-                    e);
+                    "cannot send generation " + manifest.id() + " of " + manifest.group(), e);
         }
     }
 
@@ -75,7 +79,10 @@ public final class GenerationSender {
         byte[] challenge = MoverFrame.expect(in, MoverFrame.Type.CHALLENGE).payload();
         byte[] nonce = handshake.nonce();
         handshake
-                .helloFrame(challenge, nonce, new TransferHello(manifest.group(), epoch, self, manifest.id()))
+                .helloFrame(
+                        challenge,
+                        nonce,
+                        new TransferHello(manifest.group(), epoch, self, manifest.id()))
                 .write(out);
         out.flush();
         handshake.verifyWelcome(MoverFrame.expect(in, MoverFrame.Type.WELCOME), challenge, nonce);
@@ -98,7 +105,10 @@ public final class GenerationSender {
         String storedDigest = MoverFrame.expect(in, MoverFrame.Type.STORED).text();
         if (!storedDigest.equals(manifest.digest())) {
             throw new IOException(
-                    "the receiver stored digest " + storedDigest + "; expected " + manifest.digest());
+                    "the receiver stored digest "
+                            + storedDigest
+                            + "; expected "
+                            + manifest.digest());
         }
         return new TransferStats(pages, out.size());
     }
@@ -117,8 +127,8 @@ public final class GenerationSender {
         out.flush();
     }
 
-    private static Map<Integer, BitSet> readRequestedPages(DataInputStream in, GenerationManifest manifest)
-            throws IOException {
+    private static Map<Integer, BitSet> readRequestedPages(
+            DataInputStream in, GenerationManifest manifest) throws IOException {
         Map<Integer, BitSet> requestedPages = new TreeMap<>();
         while (true) {
             MoverFrame frame = MoverFrame.read(in);
@@ -133,20 +143,23 @@ public final class GenerationSender {
         }
     }
 
-    private static void addRequestedPages(MoverFrame frame, GenerationManifest manifest, Map<Integer, BitSet> requestedPages)
+    private static void addRequestedPages(
+            MoverFrame frame, GenerationManifest manifest, Map<Integer, BitSet> requestedPages)
             throws IOException {
         ByteBuffer payload = frame.buffer();
         while (payload.remaining() >= PageRange.ENCODED_BYTES) {
             PageRange range = PageRange.read(payload);
             if (range.entryIndex() < 0
                     || range.entryIndex() >= manifest.entries().size()
-                    || !(manifest.entries().get(range.entryIndex()) instanceof ManifestEntry.RegularFile content)
+                    || !(manifest.entries().get(range.entryIndex())
+                            instanceof ManifestEntry.RegularFile content)
                     || range.firstPage() < 0
                     || range.count() < 1
                     || (long) range.firstPage() + range.count() > content.pages().count()) {
                 throw new IOException("the receiver requested pages that are not in the manifest");
             }
-            requestedPages.computeIfAbsent(range.entryIndex(), entry -> new BitSet())
+            requestedPages
+                    .computeIfAbsent(range.entryIndex(), entry -> new BitSet())
                     .set(range.firstPage(), range.firstPage() + range.count());
         }
     }

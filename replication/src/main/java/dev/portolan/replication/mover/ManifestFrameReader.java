@@ -9,12 +9,13 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 
 /**
- * Reassembles the manifest of one transfer from its frames, and reserves its size in the receiver's memory budget until closed. Not thread-safe.
+ * Reassembles the manifest of one transfer from its frames, and reserves its size in the receiver's
+ * memory budget until closed. Not thread-safe.
  */
 final class ManifestFrameReader implements AutoCloseable {
     /**
- * Manifests up to this size bypass the budget, so that a huge volume cannot block small ones.
- */
+     * Manifests up to this size bypass the budget, so that a huge volume cannot block small ones.
+     */
     private static final int MAX_UNBUDGETED_BYTES = 4 << 20;
 
     private final Semaphore freeBytes;
@@ -60,7 +61,9 @@ final class ManifestFrameReader implements AutoCloseable {
         }
         if (!freeBytes.tryAcquire(totalBytes)) {
             throw new TransferRefusedException(
-                    "no memory for a manifest of " + totalBytes + " bytes until other transfers end");
+                    "no memory for a manifest of "
+                            + totalBytes
+                            + " bytes until other transfers end");
         }
         reservedBytes = totalBytes;
     }

@@ -8,22 +8,19 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A frame of the snapshot transfer protocol: magic, version, type, length, payload, and a CRC-32C over the last three. The module's README specifies the protocol.
+ * A frame of the snapshot transfer protocol: magic, version, type, length, payload, and a CRC-32C
+ * over the last three. The module's README specifies the protocol.
  */
 @SuppressWarnings("ArrayRecordComponent") // Frames are never compared.
 record MoverFrame(Type type, byte[] payload) {
     static final int VERSION = 1;
 
-    /**
- * Large enough for a 1 MiB page segment and its header.
- */
+    /** Large enough for a 1 MiB page segment and its header. */
     static final int MAX_PAYLOAD_BYTES = (1 << 20) + 4096;
 
     private static final int MAGIC = 0x50_4d_56_52; // PMVR
 
-    /**
- * The frame types and their wire codes. A code must never be reassigned.
- */
+    /** The frame types and their wire codes. A code must never be reassigned. */
     enum Type {
         CHALLENGE(1),
         HELLO(2),
@@ -56,9 +53,7 @@ record MoverFrame(Type type, byte[] payload) {
         write(out, type, payload, payload.length);
     }
 
-    /**
- * Writes a frame from the first {@code length} bytes of a reusable buffer.
- */
+    /** Writes a frame from the first {@code length} bytes of a reusable buffer. */
     static void write(DataOutputStream out, Type type, byte[] payload, int length)
             throws IOException {
         out.writeInt(MAGIC);
@@ -70,9 +65,10 @@ record MoverFrame(Type type, byte[] payload) {
     }
 
     /**
- * Reads one frame.
- * @throws IOException if it is malformed, corrupt, too large or truncated
- */
+     * Reads one frame.
+     *
+     * @throws IOException if it is malformed, corrupt, too large or truncated
+     */
     static MoverFrame read(DataInputStream in) throws IOException {
         int magic = in.readInt();
         if (magic != MAGIC) {
@@ -86,7 +82,8 @@ record MoverFrame(Type type, byte[] payload) {
         Type type = Type.of(in.readUnsignedByte());
         int length = in.readInt();
         if (length < 0 || length > MAX_PAYLOAD_BYTES) {
-            throw new IOException("received a frame of " + length + " bytes; the limit is " + MAX_PAYLOAD_BYTES);
+            throw new IOException(
+                    "received a frame of " + length + " bytes; the limit is " + MAX_PAYLOAD_BYTES);
         }
         byte[] payload = new byte[length];
         try {
@@ -101,9 +98,10 @@ record MoverFrame(Type type, byte[] payload) {
     }
 
     /**
- * Reads a frame that must have the given type.
- * @throws TransferRefusedException with the peer's reason, if the frame is REFUSED
- */
+     * Reads a frame that must have the given type.
+     *
+     * @throws TransferRefusedException with the peer's reason, if the frame is REFUSED
+     */
     static MoverFrame expect(DataInputStream in, Type type) throws IOException {
         MoverFrame frame = read(in);
         if (frame.type == Type.REFUSED) {

@@ -7,13 +7,17 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Mutual challenge-response authentication between volume agents. Each side proves that it knows the shared key by an HMAC over the peer's fresh nonce, which prevents replay. Without a key, the proofs are empty.
+ * Mutual challenge-response authentication between volume agents. Each side proves that it knows
+ * the shared key by an HMAC over the peer's fresh nonce, which prevents replay. Without a key, the
+ * proofs are empty.
  */
 final class MoverHandshake {
     static final int NONCE_BYTES = 32;
     private static final int PROOF_BYTES = 32;
-    private static final byte[] SENDER_LABEL = "portolan sender".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] RECEIVER_LABEL = "portolan receiver".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SENDER_LABEL =
+            "portolan sender".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RECEIVER_LABEL =
+            "portolan receiver".getBytes(StandardCharsets.US_ASCII);
 
     private final Optional<SharedKey> key;
     private final SecureRandom random = new SecureRandom();
@@ -28,9 +32,7 @@ final class MoverHandshake {
         return nonce;
     }
 
-    /**
- * Builds the HELLO frame: the sender's nonce, its proof, and the encoded message.
- */
+    /** Builds the HELLO frame: the sender's nonce, its proof, and the encoded message. */
     MoverFrame helloFrame(byte[] challenge, byte[] nonce, TransferHello hello) {
         byte[] helloBytes = hello.toBytes();
         return new MoverFrame(
@@ -38,16 +40,15 @@ final class MoverHandshake {
                 concat(nonce, proof(SENDER_LABEL, challenge, nonce, helloBytes), helloBytes));
     }
 
-    /**
- * An authenticated HELLO message, and the sender's nonce for the WELCOME proof.
- */
+    /** An authenticated HELLO message, and the sender's nonce for the WELCOME proof. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record VerifiedHello(byte[] nonce, TransferHello hello) {}
 
     /**
- * Authenticates and decodes a HELLO frame.
- * @throws TransferRefusedException if the sender's proof is missing or wrong
- */
+     * Authenticates and decodes a HELLO frame.
+     *
+     * @throws TransferRefusedException if the sender's proof is missing or wrong
+     */
     VerifiedHello verifyHello(byte[] challenge, MoverFrame frame) throws IOException {
         byte[] bytes = frame.payload();
         int headerBytes = NONCE_BYTES + proofLength();
@@ -74,11 +75,13 @@ final class MoverHandshake {
     }
 
     /**
- * Authenticates a WELCOME frame.
- * @throws IOException if the receiver's proof is wrong
- */
+     * Authenticates a WELCOME frame.
+     *
+     * @throws IOException if the receiver's proof is wrong
+     */
     void verifyWelcome(MoverFrame welcome, byte[] challenge, byte[] nonce) throws IOException {
-        if (key.isPresent() && !key.get().verify(welcome.payload(), RECEIVER_LABEL, nonce, challenge)) {
+        if (key.isPresent()
+                && !key.get().verify(welcome.payload(), RECEIVER_LABEL, nonce, challenge)) {
             throw new IOException("the receiver does not know the agents' shared key");
         }
     }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * A range of pages that the receiver requests in a NEED frame.
+ *
  * @param entryIndex the file's index in the manifest
  */
 record PageRange(int entryIndex, int firstPage, int count) {

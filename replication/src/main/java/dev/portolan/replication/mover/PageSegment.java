@@ -9,19 +9,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The decoded payload of a PAGES frame: consecutive pages of one file, as sent by {@link PageSegmentWriter}.
+ * The decoded payload of a PAGES frame: consecutive pages of one file, as sent by {@link
+ * PageSegmentWriter}.
+ *
  * @param entryIndex the file's index in the manifest
  * @param content the uncompressed pages, in an array-backed buffer whose position may be nonzero
  */
 record PageSegment(int entryIndex, int firstPage, ByteBuffer content) {
-    /**
- * Limits a received segment to 1 MiB.
- */
+    /** Limits a received segment to 1 MiB. */
     static final int MAX_PAGES = (1 << 20) / PageDigests.PAGE_BYTES;
 
-    /**
- * The header has the entry index, the first page, the length and the codec.
- */
+    /** The header has the entry index, the first page, the length and the codec. */
     static final int HEADER_BYTES = 13;
 
     static final byte CODEC_RAW = 0;

@@ -14,14 +14,13 @@ import java.nio.channels.FileChannel;
 import java.util.BitSet;
 
 /**
- * Writes pages as {@link PageSegment} frames, compressed with zstd if that saves at least 1/16. Reuses two buffers for all segments. Not thread-safe; {@link #close} frees the native compressor.
+ * Writes pages as {@link PageSegment} frames, compressed with zstd if that saves at least 1/16.
+ * Reuses two buffers for all segments. Not thread-safe; {@link #close} frees the native compressor.
  */
 final class PageSegmentWriter implements AutoCloseable {
     private static final int ZSTD_LEVEL = 1;
 
-    /**
- * The number of segments of a file that are sent raw after an incompressible one.
- */
+    /** The number of segments of a file that are sent raw after an incompressible one. */
     private static final int COMPRESSION_BACKOFF_SEGMENTS = 7;
 
     private final DataOutputStream out;
@@ -35,10 +34,12 @@ final class PageSegmentWriter implements AutoCloseable {
     }
 
     /**
- * Sends the given pages of one file.
- * @param entryIndex the file's index in the manifest
- */
-    void write(int entryIndex, ManifestEntry.RegularFile entry, FileChannel file, BitSet pages) throws IOException {
+     * Sends the given pages of one file.
+     *
+     * @param entryIndex the file's index in the manifest
+     */
+    void write(int entryIndex, ManifestEntry.RegularFile entry, FileChannel file, BitSet pages)
+            throws IOException {
         segmentsToSkip = 0;
         int first = pages.nextSetBit(0);
         while (first >= 0) {
@@ -54,14 +55,16 @@ final class PageSegmentWriter implements AutoCloseable {
                     .putInt(first)
                     .putInt(length)
                     .put(compressedBytes < 0 ? PageSegment.CODEC_RAW : PageSegment.CODEC_ZSTD);
-            MoverFrame.write(out, MoverFrame.Type.PAGES, payload, PageSegment.HEADER_BYTES + bodyBytes);
+            MoverFrame.write(
+                    out, MoverFrame.Type.PAGES, payload, PageSegment.HEADER_BYTES + bodyBytes);
             first = pages.nextSetBit(end);
         }
     }
 
     /**
- * Compresses into the payload buffer. Returns the compressed size, or -1 to send the segment raw.
- */
+     * Compresses into the payload buffer. Returns the compressed size, or -1 to send the segment
+     * raw.
+     */
     private int compress(int length) {
         if (segmentsToSkip > 0) {
             segmentsToSkip--;
@@ -69,7 +72,8 @@ final class PageSegmentWriter implements AutoCloseable {
         }
         int maxCompressedBytes = length - length / 16;
         try {
-            return zstd.compressByteArray(payload, PageSegment.HEADER_BYTES, maxCompressedBytes, content, 0, length);
+            return zstd.compressByteArray(
+                    payload, PageSegment.HEADER_BYTES, maxCompressedBytes, content, 0, length);
         } catch (ZstdException e) {
             // The output exceeded the limit, so the data is not worth compressing.
             segmentsToSkip = COMPRESSION_BACKOFF_SEGMENTS;

@@ -8,12 +8,11 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The pre-shared key with which a federation's volume agents authenticate each other (HMAC-SHA-256, RFC 2104). Thread-safe.
+ * The pre-shared key with which a federation's volume agents authenticate each other (HMAC-SHA-256,
+ * RFC 2104). Thread-safe.
  */
 public final class SharedKey {
-    /**
- * The minimum key length.
- */
+    /** The minimum key length. */
     public static final int MIN_BYTES = 16;
 
     private static final String ALGORITHM = "HmacSHA256";

@@ -13,10 +13,13 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The first message from the sender of a transfer, which names the sender and the snapshot generation that it offers.
+ * The first message from the sender of a transfer, which names the sender and the snapshot
+ * generation that it offers.
+ *
  * @param epoch the epoch in which the sender claims to be the primary
  */
-public record TransferHello(GroupName group, Epoch epoch, ClusterName sender, GenerationId generation) {
+public record TransferHello(
+        GroupName group, Epoch epoch, ClusterName sender, GenerationId generation) {
     byte[] toBytes() {
         var buffer = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(buffer)) {

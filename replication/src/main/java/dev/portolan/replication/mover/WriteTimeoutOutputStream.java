@@ -10,7 +10,9 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 
 /**
- * A socket output stream that closes the socket if a write exceeds a timeout. Java sockets time out only on reads, so a peer that stops reading would otherwise block a transfer forever. For one writer thread.
+ * A socket output stream that closes the socket if a write exceeds a timeout. Java sockets time out
+ * only on reads, so a peer that stops reading would otherwise block a transfer forever. For one
+ * writer thread.
  */
 final class WriteTimeoutOutputStream extends FilterOutputStream {
     private static final Logger LOG = LoggerFactory.getLogger(WriteTimeoutOutputStream.class);
@@ -19,9 +21,7 @@ final class WriteTimeoutOutputStream extends FilterOutputStream {
     private final Duration timeout;
     private final Thread watchdog;
 
-    /**
- * The start of the latest write. Meaningful only while {@link #writing} is true.
- */
+    /** The start of the latest write. Meaningful only while {@link #writing} is true. */
     private volatile long writeStartNanos;
 
     private volatile boolean writing;
@@ -30,7 +30,8 @@ final class WriteTimeoutOutputStream extends FilterOutputStream {
     WriteTimeoutOutputStream(Socket socket, Duration timeout) throws IOException {
         super(socket.getOutputStream());
         if (!timeout.isPositive()) {
-            throw new IllegalArgumentException("the write timeout must be positive, not " + timeout);
+            throw new IllegalArgumentException(
+                    "the write timeout must be positive, not " + timeout);
         }
         this.socket = socket;
         this.timeout = timeout;
@@ -52,7 +53,9 @@ final class WriteTimeoutOutputStream extends FilterOutputStream {
             if (expired) {
                 var timedOut =
                         new SocketTimeoutException(
-                                "write timed out: the peer has not read for " + timeout.toSeconds() + " s");
+                                "write timed out: the peer has not read for "
+                                        + timeout.toSeconds()
+                                        + " s");
                 timedOut.initCause(e);
                 throw timedOut;
             }
@@ -79,9 +82,7 @@ final class WriteTimeoutOutputStream extends FilterOutputStream {
         }
     }
 
-    /**
- * Stops the watchdog and leaves the socket open.
- */
+    /** Stops the watchdog and leaves the socket open. */
     @Override
     public void close() {
         watchdog.interrupt();

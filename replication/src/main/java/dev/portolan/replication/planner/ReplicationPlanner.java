@@ -1,7 +1,5 @@
 package dev.portolan.replication.planner;
 
-import dev.portolan.replication.ReplicationOptions;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.cluster.MemberCluster;
@@ -10,6 +8,7 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
+import dev.portolan.replication.ReplicationOptions;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,8 +23,10 @@ import java.util.Set;
 
 /**
  * Selects the member clusters that hold the replicas of a volume group.
- * 
- * <p>A replica needs a failure domain of its own, the claims' storage classes, and a cluster where the workload could run. Current replicas are kept while they are eligible; other candidates are ranked by latency to the primary. Pure and deterministic.
+ *
+ * <p>A replica needs a failure domain of its own, the claims' storage classes, and a cluster where
+ * the workload could run. Current replicas are kept while they are eligible; other candidates are
+ * ranked by latency to the primary. Pure and deterministic.
  */
 public final class ReplicationPlanner {
     /** Scheduler filters that refuse a cluster only because the data is elsewhere. */
@@ -38,11 +39,12 @@ public final class ReplicationPlanner {
     }
 
     /**
- * The input of a selection.
- * @param current the members that already hold a replica, highest priority first
- * @param preferred the failback target, which gets a replica even beyond the policy's count
- * @param verdicts the scheduler's verdicts on where the workload could run
- */
+     * The input of a selection.
+     *
+     * @param current the members that already hold a replica, highest priority first
+     * @param preferred the failback target, which gets a replica even beyond the policy's count
+     * @param verdicts the scheduler's verdicts on where the workload could run
+     */
     public record Input(
             ReplicationPolicy.Spec policy,
             ClusterName primary,
@@ -53,10 +55,11 @@ public final class ReplicationPlanner {
             List<PlacementVerdict> verdicts) {}
 
     /**
- * The selected members.
- * @param replicas the members, in order of preference
- * @param shortfall the reason why there are fewer than the policy requires, or an empty string
- */
+     * The selected members.
+     *
+     * @param replicas the members, in order of preference
+     * @param shortfall the reason why there are fewer than the policy requires, or an empty string
+     */
     public record Selection(List<ClusterName> replicas, String shortfall) {
         public Selection {
             replicas = List.copyOf(replicas);
@@ -110,7 +113,11 @@ public final class ReplicationPlanner {
         String shortfall =
                 selectedCount == input.policy().replicas()
                         ? ""
-                        : selectedCount + " of " + input.policy().replicas() + " replicas could be placed: " + String.join("; ", rejections);
+                        : selectedCount
+                                + " of "
+                                + input.policy().replicas()
+                                + " replicas could be placed: "
+                                + String.join("; ", rejections);
         return new Selection(replicas, shortfall);
     }
 
@@ -138,7 +145,8 @@ public final class ReplicationPlanner {
         for (ClaimStorage claim : input.claims()) {
             String className = storageClass(input.policy(), member, claim.storageClass());
             boolean offered =
-                    member.status().storage().stream().anyMatch(offer -> matchesClass(offer, className));
+                    member.status().storage().stream()
+                            .anyMatch(offer -> matchesClass(offer, className));
             if (!offered && !isCurrentReplica) {
                 return Optional.of(
                         className.isEmpty()
@@ -172,17 +180,20 @@ public final class ReplicationPlanner {
     }
 
     /**
- * Maps a federation-level storage class to a member's class, through the policy's map and then the member's.
- */
+     * Maps a federation-level storage class to a member's class, through the policy's map and then
+     * the member's.
+     */
     public static String storageClass(
             ReplicationPolicy.Spec policy, MemberCluster member, String federationClass) {
-        String replicaClass = policy.storageClassMap().getOrDefault(federationClass, federationClass);
+        String replicaClass =
+                policy.storageClassMap().getOrDefault(federationClass, federationClass);
         return member.spec().storageClasses().getOrDefault(replicaClass, replicaClass);
     }
 
     /**
- * Returns the time at which a member stopped being ready, or empty if it is ready or has no Ready condition.
- */
+     * Returns the time at which a member stopped being ready, or empty if it is ready or has no
+     * Ready condition.
+     */
     public static Optional<Instant> notReadySince(MemberCluster member) {
         return member.status().conditions().stream()
                 .filter(condition -> condition.type().equals(MemberCluster.READY))

@@ -1,5 +1,6 @@
 /**
- * Selection of the member clusters that hold the replicas of a volume group, by topology, storage class, scheduler verdict and latency.
+ * Selection of the member clusters that hold the replicas of a volume group, by topology, storage
+ * class, scheduler verdict and latency.
  */
 @NullMarked
 package dev.portolan.replication.planner;

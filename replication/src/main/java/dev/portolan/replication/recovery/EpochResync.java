@@ -14,16 +14,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Resynchronizes a volume group's epoch with the member clusters after the control cluster was restored from a backup.
- * 
- * <p>The primary may have changed since the backup. Agents reject epochs below the highest they have seen, and an epoch must never have two primaries. No lease is therefore issued until every member has been queried and the Raft log has reached the members' epoch. Pure.
+ * Resynchronizes a volume group's epoch with the member clusters after the control cluster was
+ * restored from a backup.
+ *
+ * <p>The primary may have changed since the backup. Agents reject epochs below the highest they
+ * have seen, and an epoch must never have two primaries. No lease is therefore issued until every
+ * member has been queried and the Raft log has reached the members' epoch. Pure.
  */
 final class EpochResync {
     private EpochResync() {}
 
     /**
- * Returns the next resynchronization step, or empty if the log is up to date or a lease already exists.
- */
+     * Returns the next resynchronization step, or empty if the log is up to date or a lease already
+     * exists.
+     */
     static Optional<GroupDecision> decideIfBehind(GroupState state) {
         if (state.group().lease().isPresent()) {
             return Optional.empty();
@@ -34,7 +38,10 @@ final class EpochResync {
             return Optional.of(
                     state.unfenced(
                             state.transitionPhase(),
-                            "the control cluster was restored from a backup: waiting for " + unreachable.get() + " to report the last primary; if that member is permanently lost, delete its MemberCluster"));
+                            "the control cluster was restored from a backup: waiting for "
+                                    + unreachable.get()
+                                    + " to report the last primary; if that member is permanently"
+                                    + " lost, delete its MemberCluster"));
         }
         Optional<Spec> newestSpec =
                 state.group().volumeGroups().values().stream()
@@ -60,9 +67,7 @@ final class EpochResync {
                 .min(Comparator.naturalOrder());
     }
 
-    /**
- * Reissues the grant described by the newest VolumeGroup spec on any member.
- */
+    /** Reissues the grant described by the newest VolumeGroup spec on any member. */
     private static GroupDecision reissueGrant(GroupState state, Spec newestSpec) {
         return raiseEpochTo(
                 state,
@@ -72,13 +77,13 @@ final class EpochResync {
     }
 
     /**
- * Keeps the current primary at an epoch that an agent has seen but that no VolumeGroup spec assigns.
- */
+     * Keeps the current primary at an epoch that an agent has seen but that no VolumeGroup spec
+     * assigns.
+     */
     private static GroupDecision keepPrimary(GroupState state, Epoch highestSeen) {
         Grant grant = state.grant();
         Generation newest =
-                state
-                        .primaryVolumeGroup()
+                state.primaryVolumeGroup()
                         .map(volumeGroup -> volumeGroup.status().generation())
                         .filter(generation -> generation.compareTo(grant.floor()) > 0)
                         .orElse(grant.floor());
@@ -93,7 +98,8 @@ final class EpochResync {
         Grant grant = state.grant();
         List<ReplicationEffect> effects = new ArrayList<>();
         for (Epoch epoch = grant.epoch(); epoch.compareTo(targetEpoch) < 0; epoch = epoch.next()) {
-            effects.add(new ReplicationEffect.RaiseEpoch(grant.group(), epoch, primary, floor, reason));
+            effects.add(
+                    new ReplicationEffect.RaiseEpoch(grant.group(), epoch, primary, floor, reason));
         }
         effects.add(new ReplicationEffect.RecordEvent(Severity.Normal, "WriterFoundAgain", reason));
         return state.unfenced(state.transitionPhase(), reason).prependEffects(effects);

@@ -1,13 +1,12 @@
 package dev.portolan.replication.recovery;
 
-import dev.portolan.replication.planner.ReplicationPlanner;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.planner.ReplicationPlanner;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
@@ -18,14 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides whether, when and to which replica a volume group fails over while its primary's cluster is not ready. Pure.
+ * Decides whether, when and to which replica a volume group fails over while its primary's cluster
+ * is not ready. Pure.
  */
 final class FailoverDecider {
     private FailoverDecider() {}
 
-    /**
- * A possible new primary and its VolumeGroup object.
- */
+    /** A possible new primary and its VolumeGroup object. */
     private record Candidate(ClusterName member, VolumeGroup volumeGroup) {
         Candidate(Map.Entry<ClusterName, VolumeGroup> entry) {
             this(entry.getKey(), entry.getValue());
@@ -36,11 +34,11 @@ final class FailoverDecider {
         }
     }
 
-    /**
- * Returns a decision to wait or to fail over, or empty if the primary's cluster is ready.
- */
+    /** Returns a decision to wait or to fail over, or empty if the primary's cluster is ready. */
     static Optional<GroupDecision> decideIfPrimaryLost(GroupState state) {
-        return state.timers().primaryLostSince().map(observedUptime -> decide(state, observedUptime));
+        return state.timers()
+                .primaryLostSince()
+                .map(observedUptime -> decide(state, observedUptime));
     }
 
     private static GroupDecision decide(GroupState state, Duration observedUptime) {
@@ -50,7 +48,9 @@ final class FailoverDecider {
         if (!autoFailover.enabled()) {
             return waiting(
                     state,
-                    problem + ", and automatic failover is disabled (autoFailover.enabled is false)");
+                    problem
+                            + ", and automatic failover is disabled (autoFailover.enabled is"
+                            + " false)");
         }
         Instant lostAt = lostAt(context, state.grant().primary(), observedUptime);
         Duration outage = Duration.between(lostAt, context.now().wall());
@@ -65,8 +65,12 @@ final class FailoverDecider {
                                 state,
                                 problem
                                         + ", and no ready member holds a complete generation"
-                                        + autoFailover.maxLagDuration()
-                                                .map(maxLag -> " at most " + formatSeconds(maxLag) + " behind")
+                                        + autoFailover
+                                                .maxLagDuration()
+                                                .map(maxLag ->
+                                                        " at most "
+                                                                + formatSeconds(maxLag)
+                                                                + " behind")
                                                 .orElse("")));
     }
 
@@ -74,7 +78,19 @@ final class FailoverDecider {
             GroupState state, Candidate candidate, Instant lostAt, Duration outage) {
         String reason =
                 GrantCause.FAILOVER.formatReason(
-                        state.grant().primary() + " has not been ready for " + formatSeconds(outage) + "; " + candidate.member() + " resumes from generation " + candidate.status().generation() + ", taken " + candidate.status().cutTime().map(snapshotTime -> describeAge(snapshotTime, lostAt)).orElse("at an unknown time"));
+                        state.grant().primary()
+                                + " has not been ready for "
+                                + formatSeconds(outage)
+                                + "; "
+                                + candidate.member()
+                                + " resumes from generation "
+                                + candidate.status().generation()
+                                + ", taken "
+                                + candidate
+                                        .status()
+                                        .cutTime()
+                                        .map(snapshotTime -> describeAge(snapshotTime, lostAt))
+                                        .orElse("at an unknown time"));
         return state.raiseEpoch(
                 candidate.member(),
                 candidate.status().generation(),
@@ -91,14 +107,17 @@ final class FailoverDecider {
     }
 
     /**
- * Selects the new primary among the eligible replicas. Prefers the member that another group of the application has already failed over to, then the highest generation, the latest snapshot time, and the name.
- */
+     * Selects the new primary among the eligible replicas. Prefers the member that another group of
+     * the application has already failed over to, then the highest generation, the latest snapshot
+     * time, and the name.
+     */
     private static Optional<Candidate> selectSuccessor(GroupState state, Instant lostAt) {
         RecoveryContext context = state.context();
         GroupView group = state.group();
         Grant grant = state.grant();
         Optional<ClusterName> siblingPrimary =
-                context.primaryOfOtherGroups(group).filter(member -> !member.equals(grant.primary()));
+                context.primaryOfOtherGroups(group)
+                        .filter(member -> !member.equals(grant.primary()));
         return group.volumeGroups().entrySet().stream()
                 .map(Candidate::new)
                 .filter(candidate -> !candidate.member().equals(grant.primary()))
@@ -107,7 +126,9 @@ final class FailoverDecider {
                 .filter(candidate -> isFreshEnough(context, candidate, lostAt))
                 .min(
                         Comparator.comparingInt((Candidate candidate) ->
-                                        siblingPrimary.map(candidate.member()::equals).orElse(false) ? 0 : 1)
+                                        siblingPrimary.map(candidate.member()::equals).orElse(false)
+                                                ? 0
+                                                : 1)
                                 .thenComparing(
                                         Candidate::status,
                                         Comparator.comparing(VolumeGroup.Status::generation)
@@ -117,19 +138,24 @@ final class FailoverDecider {
                                 .thenComparing(Candidate::member));
     }
 
-    private static boolean isFreshEnough(RecoveryContext context, Candidate candidate, Instant lostAt) {
+    private static boolean isFreshEnough(
+            RecoveryContext context, Candidate candidate, Instant lostAt) {
         return context.policy()
                 .autoFailover()
                 .maxLagDuration()
-                .map(maxLag -> GroupState.lagAt(candidate.volumeGroup(), lostAt).compareTo(maxLag) <= 0)
+                .map(maxLag ->
+                        GroupState.lagAt(candidate.volumeGroup(), lostAt).compareTo(maxLag) <= 0)
                 .orElse(true);
     }
 
-    private static Instant lostAt(RecoveryContext context, ClusterName member, Duration observedUptime) {
+    private static Instant lostAt(
+            RecoveryContext context, ClusterName member, Duration observedUptime) {
         ReconcileTime now = context.now();
         Instant observedAt = now.wall().minus(now.uptime().minus(observedUptime));
         MemberCluster cluster = context.view().members().get(member);
-        return cluster == null ? observedAt : ReplicationPlanner.notReadySince(cluster).orElse(observedAt);
+        return cluster == null
+                ? observedAt
+                : ReplicationPlanner.notReadySince(cluster).orElse(observedAt);
     }
 
     private static GroupDecision waiting(GroupState state, String reason) {

@@ -6,14 +6,18 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 
 /**
- * Tests whether a snapshot generation belongs to the current history of a volume group. The number alone is ambiguous: a partitioned primary may take a snapshot that its successor never receives, and the successor then reuses the number.
+ * Tests whether a snapshot generation belongs to the current history of a volume group. The number
+ * alone is ambiguous: a partitioned primary may take a snapshot that its successor never receives,
+ * and the successor then reuses the number.
  */
 public final class GenerationLineage {
     private GenerationLineage() {}
 
     /**
- * Returns true if the generation was taken in the grant's epoch, or in the previous epoch at or below the generation that the grant starts from. The grant says nothing about older epochs, so they are rejected.
- */
+     * Returns true if the generation was taken in the grant's epoch, or in the previous epoch at or
+     * below the generation that the grant starts from. The grant says nothing about older epochs,
+     * so they are rejected.
+     */
     static boolean contains(Grant grant, Epoch epoch, Generation generation) {
         if (generation.equals(Generation.NONE)) {
             return false;
@@ -25,8 +29,8 @@ public final class GenerationLineage {
     }
 
     /**
- * Returns true if a member's newest generation is verified and belongs to the current history.
- */
+     * Returns true if a member's newest generation is verified and belongs to the current history.
+     */
     public static boolean contains(Grant grant, VolumeGroup.Status status) {
         return status.verified() && contains(grant, status.generationEpoch(), status.generation());
     }

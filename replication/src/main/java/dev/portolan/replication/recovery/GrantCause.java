@@ -3,19 +3,19 @@ package dev.portolan.replication.recovery;
 import java.util.Locale;
 
 /**
- * The cause of an epoch change. Its lower-case name is stored as the prefix of the grant's reason, so that a new leader can tell which transition is in progress.
+ * The cause of an epoch change. Its lower-case name is stored as the prefix of the grant's reason,
+ * so that a new leader can tell which transition is in progress.
  */
 enum GrantCause {
     FIRST,
     FAILOVER,
     FAILBACK,
-    /**
- * An aborted failback: the same primary resumes in a new epoch.
- */
+    /** An aborted failback: the same primary resumes in a new epoch. */
     RETURN,
     /**
- * A grant recovered after a restore from backup; see {@link dev.portolan.model.volume.EpochStore.Grant#isRestored}.
- */
+     * A grant recovered after a restore from backup; see {@link
+     * dev.portolan.model.volume.EpochStore.Grant#isRestored}.
+     */
     RESTORE;
 
     String formatReason(String detail) {

@@ -1,9 +1,8 @@
 package dev.portolan.replication.recovery;
 
-import dev.portolan.replication.planner.ReplicationPlanner;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.replication.planner.ReplicationPlanner;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.Optional;
 
 /**
  * The result of reconciling one volume group.
+ *
  * @param effects the effects, in execution order
  * @param reason a human-readable explanation for the status
  * @param writable whether the granted primary accepts writes in the current epoch
@@ -36,12 +36,14 @@ public record GroupDecision(
     }
 
     /**
- * The start times of a group's pending waits, as controller uptime. Held only in memory: a new leader safely restarts the waits.
- * @param epoch the epoch that the timers belong to
- * @param sealedSince when the Lease was first observed with this epoch
- * @param stepDownSince when the step-down request was first observed
- * @param primaryLostSince when the primary's cluster was first observed not ready
- */
+     * The start times of a group's pending waits, as controller uptime. Held only in memory: a new
+     * leader safely restarts the waits.
+     *
+     * @param epoch the epoch that the timers belong to
+     * @param sealedSince when the Lease was first observed with this epoch
+     * @param stepDownSince when the step-down request was first observed
+     * @param primaryLostSince when the primary's cluster was first observed not ready
+     */
     public record WaitTimers(
             long epoch,
             Optional<Duration> sealedSince,
@@ -53,7 +55,8 @@ public record GroupDecision(
         WaitTimers forEpoch(long newEpoch) {
             return newEpoch == epoch
                     ? this
-                    : new WaitTimers(newEpoch, Optional.empty(), Optional.empty(), primaryLostSince);
+                    : new WaitTimers(
+                            newEpoch, Optional.empty(), Optional.empty(), primaryLostSince);
         }
 
         WaitTimers markSealed(Duration uptime) {

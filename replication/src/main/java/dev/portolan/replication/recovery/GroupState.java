@@ -4,8 +4,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.replication.view.ApplicationView.GroupView;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -13,16 +13,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of one volume group under its current grant. This is the input of the recovery deciders, and has factory methods for their decisions.
+ * The state of one volume group under its current grant. This is the input of the recovery
+ * deciders, and has factory methods for their decisions.
  */
 record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTimers timers) {
     GroupState withTimers(WaitTimers next) {
         return new GroupState(context, group, grant, next);
     }
 
-    /**
- * Returns the primary's VolumeGroup, or empty if it has none or is unreachable.
- */
+    /** Returns the primary's VolumeGroup, or empty if it has none or is unreachable. */
     Optional<VolumeGroup> primaryVolumeGroup() {
         return volumeGroupOn(grant.primary());
     }
@@ -32,8 +31,8 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
     }
 
     /**
- * Returns the primary's final snapshot generation, if it has stepped down in the current epoch.
- */
+     * Returns the primary's final snapshot generation, if it has stepped down in the current epoch.
+     */
     Optional<Generation> finalGeneration() {
         return primaryVolumeGroup()
                 .flatMap(volumeGroup -> volumeGroup.status().stepDown())
@@ -42,25 +41,30 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
     }
 
     /**
- * Returns true if a member's newest generation is verified and belongs to the current history.
- */
+     * Returns true if a member's newest generation is verified and belongs to the current history.
+     */
     boolean hasUsableGeneration(ClusterName member) {
-        return volumeGroupOn(member).map(volumeGroup -> GenerationLineage.contains(grant, volumeGroup.status())).orElse(false);
+        return volumeGroupOn(member)
+                .map(volumeGroup -> GenerationLineage.contains(grant, volumeGroup.status()))
+                .orElse(false);
     }
 
     /**
- * Returns the age of a member's newest generation at {@code when}; effectively infinite if it has none.
- */
+     * Returns the age of a member's newest generation at {@code when}; effectively infinite if it
+     * has none.
+     */
     static Duration lagAt(VolumeGroup volumeGroup, Instant when) {
-        return volumeGroup.status()
+        return volumeGroup
+                .status()
                 .cutTime()
                 .map(snapshotTime -> Duration.between(snapshotTime, when))
                 .orElse(Duration.ofSeconds(Long.MAX_VALUE / 2));
     }
 
     /**
- * Returns the phase to report until the primary is writable, which depends on the grant's cause.
- */
+     * Returns the phase to report until the primary is writable, which depends on the grant's
+     * cause.
+     */
     ProtectionPhase transitionPhase() {
         return switch (GrantCause.fromReason(grant.reason())) {
             case FIRST, RESTORE -> ProtectionPhase.Protecting;
@@ -69,32 +73,33 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
         };
     }
 
-    /**
- * Returns a decision for when the primary of an older epoch may still write.
- */
+    /** Returns a decision for when the primary of an older epoch may still write. */
     GroupDecision unfenced(ProtectionPhase phase, String reason) {
         return decision(phase, reason, false, false);
     }
 
     /**
- * Returns a decision for when only the primary may write, but it is not known to be writable.
- */
+     * Returns a decision for when only the primary may write, but it is not known to be writable.
+     */
     GroupDecision fenced(ProtectionPhase phase, String reason) {
         return decision(phase, reason, false, true);
     }
 
-    /**
- * Returns a decision for when the primary is writable and all other members are fenced.
- */
+    /** Returns a decision for when the primary is writable and all other members are fenced. */
     GroupDecision writable(ProtectionPhase phase, String reason) {
         return decision(phase, reason, true, true);
     }
 
     /**
- * Returns a decision that grants the next epoch to {@code primary}, which may be the current primary.
- */
+     * Returns a decision that grants the next epoch to {@code primary}, which may be the current
+     * primary.
+     */
     GroupDecision raiseEpoch(
-            ClusterName primary, Generation floor, String reason, ProtectionPhase phase, ReplicationEffect.RecordEvent event) {
+            ClusterName primary,
+            Generation floor,
+            String reason,
+            ProtectionPhase phase,
+            ReplicationEffect.RecordEvent event) {
         return unfenced(phase, reason)
                 .prependEffects(
                         List.of(
@@ -103,7 +108,8 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
                                 event));
     }
 
-    private GroupDecision decision(ProtectionPhase phase, String reason, boolean writable, boolean fenced) {
+    private GroupDecision decision(
+            ProtectionPhase phase, String reason, boolean writable, boolean fenced) {
         return new GroupDecision(
                 timers,
                 List.of(),

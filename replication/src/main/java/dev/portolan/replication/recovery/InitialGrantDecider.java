@@ -4,14 +4,15 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
-import dev.portolan.replication.view.ApplicationView.GroupView;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the first primary of a volume group: the primary of the application's other groups, or else the member cluster where the workload was placed. Pure.
+ * Chooses the first primary of a volume group: the primary of the application's other groups, or
+ * else the member cluster where the workload was placed. Pure.
  */
 final class InitialGrantDecider {
     private InitialGrantDecider() {}
@@ -23,11 +24,14 @@ final class InitialGrantDecider {
                     "no claim of the workload matches the selector of group "
                             + group.name().group());
         }
-        Optional<ClusterName> primary = context.primaryOfOtherGroups(group).or(context.view()::placedCluster);
+        Optional<ClusterName> primary =
+                context.primaryOfOtherGroups(group).or(context.view()::placedCluster);
         if (primary.isEmpty()) {
             return waiting(
                     timers,
-                    "waiting for " + context.application().spec().workload().name() + " to be placed");
+                    "waiting for "
+                            + context.application().spec().workload().name()
+                            + " to be placed");
         }
         if (context.view().lacksVolumeApi(primary.get())) {
             return waiting(
@@ -51,9 +55,11 @@ final class InitialGrantDecider {
         }
         if (!context.view().isReady(primary.get())) {
             return waiting(
-                    timers, "waiting for " + primary.get() + ", which runs the workload, to become ready");
+                    timers,
+                    "waiting for " + primary.get() + ", which runs the workload, to become ready");
         }
-        String reason = GrantCause.FIRST.formatReason(primary.get() + ", where the workload was placed");
+        String reason =
+                GrantCause.FIRST.formatReason(primary.get() + ", where the workload was placed");
         return waiting(timers, reason)
                 .prependEffects(
                         List.of(
@@ -66,7 +72,10 @@ final class InitialGrantDecider {
                                 new ReplicationEffect.RecordEvent(
                                         Severity.Normal,
                                         "PrimaryChosen",
-                                        "the primary of group " + group.name().group() + " is " + primary.get())));
+                                        "the primary of group "
+                                                + group.name().group()
+                                                + " is "
+                                                + primary.get())));
     }
 
     private static GroupDecision waiting(WaitTimers timers, String reason) {

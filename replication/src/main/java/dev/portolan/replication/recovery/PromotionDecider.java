@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides when the primary of a new epoch may start writing. Applies after the Lease was overwritten with the new epoch, and withholds the primary's spec until no older lease can still be valid. Pure.
+ * Decides when the primary of a new epoch may start writing. Applies after the Lease was
+ * overwritten with the new epoch, and withholds the primary's spec until no older lease can still
+ * be valid. Pure.
  */
 final class PromotionDecider {
     private final Duration maxClockDrift;
 
     /**
- * @param maxClockDrift the time by which a lease may appear to last longer on another machine
- */
+     * @param maxClockDrift the time by which a lease may appear to last longer on another machine
+     */
     PromotionDecider(Duration maxClockDrift) {
         this.maxClockDrift = maxClockDrift;
     }
@@ -24,10 +26,12 @@ final class PromotionDecider {
         Duration remaining = remainingLeaseTime(state);
         String cause = state.grant().reason();
         if (remaining.isPositive()) {
-            return state
-                    .unfenced(
+            return state.unfenced(
                             state.transitionPhase(),
-                            cause + "; waiting " + remaining.toMillis() + " ms for older leases to expire")
+                            cause
+                                    + "; waiting "
+                                    + remaining.toMillis()
+                                    + " ms for older leases to expire")
                     .prependEffects(specs.updateSecondaries());
         }
         Optional<GroupDecision> failover = FailoverDecider.decideIfPrimaryLost(state);
@@ -43,9 +47,7 @@ final class PromotionDecider {
         return state.fenced(state.transitionPhase(), cause).prependEffects(effects);
     }
 
-    /**
- * Returns the time for which the primary of an older epoch may still write.
- */
+    /** Returns the time for which the primary of an older epoch may still write. */
     private Duration remainingLeaseTime(GroupState state) {
         Epoch epoch = state.grant().epoch();
         boolean isFirstEpoch = epoch.equals(Epoch.NONE.next());
@@ -58,6 +60,11 @@ final class PromotionDecider {
         }
         Duration now = state.context().now().uptime();
         Duration leaseDuration = state.group().lease().orElseThrow().lease().duration();
-        return state.timers().sealedSince().orElse(now).plus(leaseDuration).plus(maxClockDrift).minus(now);
+        return state.timers()
+                .sealedSince()
+                .orElse(now)
+                .plus(leaseDuration)
+                .plus(maxClockDrift)
+                .minus(now);
     }
 }

@@ -1,8 +1,6 @@
 package dev.portolan.replication.recovery;
 
-/**
- * The values of {@code ProtectedApplication.status.phase}.
- */
+/** The values of {@code ProtectedApplication.status.phase}. */
 public enum ProtectionPhase {
     Protecting,
     Protected,

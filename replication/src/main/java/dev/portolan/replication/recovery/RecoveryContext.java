@@ -1,29 +1,28 @@
 package dev.portolan.replication.recovery;
 
-import dev.portolan.replication.view.ApplicationView;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 
-/**
- * The input that all volume groups of an application share during one reconciliation.
- */
-public record RecoveryContext(ApplicationView view, ReplicationPolicy.Spec policy, Term term, ReconcileTime now) {
+/** The input that all volume groups of an application share during one reconciliation. */
+public record RecoveryContext(
+        ApplicationView view, ReplicationPolicy.Spec policy, Term term, ReconcileTime now) {
     ProtectedApplication application() {
         return view.application();
     }
 
     /**
- * Returns the primary of the sibling group with the highest epoch. Used to keep all groups of an application on one member.
- */
+     * Returns the primary of the sibling group with the highest epoch. Used to keep all groups of
+     * an application on one member.
+     */
     Optional<ClusterName> primaryOfOtherGroups(GroupView group) {
         return view.groups().stream()
                 .filter(other -> !other.name().equals(group.name()))
@@ -33,8 +32,8 @@ public record RecoveryContext(ApplicationView view, ReplicationPolicy.Spec polic
     }
 
     /**
- * Returns the policy's lease TTL, rounded up to whole seconds as a Kubernetes Lease requires.
- */
+     * Returns the policy's lease TTL, rounded up to whole seconds as a Kubernetes Lease requires.
+     */
     Duration leaseTtl() {
         Duration ttl = policy.fencing().ttl();
         return Duration.ofSeconds(Math.max(1, ttl.plusMillis(999).toSeconds()));

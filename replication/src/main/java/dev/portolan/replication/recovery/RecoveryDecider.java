@@ -1,16 +1,15 @@
 package dev.portolan.replication.recovery;
 
-import dev.portolan.replication.ReplicationOptions;
-import dev.portolan.replication.planner.ReplicationPlanner;
-import dev.portolan.replication.view.ApplicationView;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.replication.view.ApplicationView.GroupView;
-import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.lease.VolumeLease;
+import dev.portolan.replication.planner.ReplicationPlanner;
+import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,11 +17,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The recovery state machine of one volume group. Derives the next step from stored state (the grant, the Lease, and the members' VolumeGroup objects), so a new leader resumes where the previous one stopped. Pure.
- * 
- * <p>This order rules out two writers: raise the epoch in the Raft log; <em>seal</em> the Lease by overwriting it with the new epoch; wait until older renewals have expired, unless the old primary confirmed its step-down; then promote the new primary. See the module's README.
- * 
- * <p>This class identifies the stage and delegates to {@link InitialGrantDecider}, {@link PromotionDecider}, {@link SteadyStateDecider}, {@link FailbackDecider}, {@link FailoverDecider} or {@link EpochResync}.
+ * The recovery state machine of one volume group. Derives the next step from stored state (the
+ * grant, the Lease, and the members' VolumeGroup objects), so a new leader resumes where the
+ * previous one stopped. Pure.
+ *
+ * <p>This order rules out two writers: raise the epoch in the Raft log; <em>seal</em> the Lease by
+ * overwriting it with the new epoch; wait until older renewals have expired, unless the old primary
+ * confirmed its step-down; then promote the new primary. See the module's README.
+ *
+ * <p>This class identifies the stage and delegates to {@link InitialGrantDecider}, {@link
+ * PromotionDecider}, {@link SteadyStateDecider}, {@link FailbackDecider}, {@link FailoverDecider}
+ * or {@link EpochResync}.
  */
 public final class RecoveryDecider {
     private final ReplicationPlanner planner;
@@ -56,14 +61,20 @@ public final class RecoveryDecider {
         if (resync.isPresent()) {
             return resync.get();
         }
-        Epoch leaseEpoch = observed.group().lease().map(currentLease -> currentLease.lease().epoch()).orElse(Epoch.NONE);
+        Epoch leaseEpoch =
+                observed.group()
+                        .lease()
+                        .map(currentLease -> currentLease.lease().epoch())
+                        .orElse(Epoch.NONE);
         if (leaseEpoch.compareTo(grant.epoch()) < 0) {
-            return state
-                    .unfenced(state.transitionPhase(), "transferring the lease to the new epoch")
+            return state.unfenced(
+                            state.transitionPhase(), "transferring the lease to the new epoch")
                     .prependEffects(List.of(sealLease(state)));
         }
         if (leaseEpoch.compareTo(grant.epoch()) > 0) {
-            return state.unfenced(state.transitionPhase(), "the lease is newer than the grant that was read; retrying");
+            return state.unfenced(
+                    state.transitionPhase(),
+                    "the lease is newer than the grant that was read; retrying");
         }
         return decideAfterSeal(state.withTimers(timers.markSealed(now)));
     }
@@ -74,7 +85,8 @@ public final class RecoveryDecider {
         // An earlier renewal is valid for its own duration, even if the policy now has a shorter
         // TTL.
         Duration longest =
-                currentLease.map(previous -> previous.lease().duration())
+                currentLease
+                        .map(previous -> previous.lease().duration())
                         .filter(previous -> previous.compareTo(ttl) > 0)
                         .orElse(ttl);
         return new ReplicationEffect.SealLease(
@@ -89,17 +101,19 @@ public final class RecoveryDecider {
     private GroupDecision decideAfterSeal(GroupState state) {
         VolumeGroupSpecs specs = new VolumeGroupSpecs(state, selectReplicas(state));
         Optional<VolumeGroup> promoted =
-                state
-                        .primaryVolumeGroup()
-                        .filter(volumeGroup -> volumeGroup.spec().epoch().equals(state.grant().epoch()));
+                state.primaryVolumeGroup()
+                        .filter(volumeGroup ->
+                                volumeGroup.spec().epoch().equals(state.grant().epoch()));
         GroupDecision decision =
                 promoted.map(volumeGroup -> decideAfterPromotion(state, volumeGroup, specs))
                         .orElseGet(() -> promotion.decide(state, specs));
         return decision.withReplicas(specs.selection());
     }
 
-    private GroupDecision decideAfterPromotion(GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
-        return volumeGroup.spec().role() == VolumeGroup.Role.Primary && state.finalGeneration().isEmpty()
+    private GroupDecision decideAfterPromotion(
+            GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
+        return volumeGroup.spec().role() == VolumeGroup.Role.Primary
+                        && state.finalGeneration().isEmpty()
                 ? steadyState.decide(state, volumeGroup, specs)
                 : failback.decide(state, volumeGroup, specs);
     }

@@ -13,30 +13,34 @@ import dev.portolan.replication.lease.VolumeLease;
 import java.util.Optional;
 
 /**
- * A side effect requested by the replication reconciler. Effects run in order. If a {@link RaiseEpoch}, {@link SealLease} or {@link UpdateStatus} fails, the remaining effects are skipped and the next reconciliation starts from the stored state.
+ * A side effect requested by the replication reconciler. Effects run in order. If a {@link
+ * RaiseEpoch}, {@link SealLease} or {@link UpdateStatus} fails, the remaining effects are skipped
+ * and the next reconciliation starts from the stored state.
  */
 public sealed interface ReplicationEffect {
     /**
- * Commits a grant for the next epoch to the Raft log, if the current epoch is {@code expected}.
- */
+     * Commits a grant for the next epoch to the Raft log, if the current epoch is {@code expected}.
+     */
     record RaiseEpoch(
             GroupName group, Epoch expected, ClusterName primary, Generation floor, String reason)
             implements ReplicationEffect {}
 
     /**
- * Overwrites the Lease with the new epoch and primary, so that renewals by the old primary conflict.
- * @param expected the revision to replace, or empty to create the Lease
- */
+     * Overwrites the Lease with the new epoch and primary, so that renewals by the old primary
+     * conflict.
+     *
+     * @param expected the revision to replace, or empty to create the Lease
+     */
     record SealLease(VolumeLease lease, Optional<Revision> expected) implements ReplicationEffect {}
 
-    /**
- * Applies a VolumeGroup spec to a member cluster. A failure does not stop later effects.
- */
-    record ApplySpec(ClusterName member, GroupName group, VolumeGroup.Spec spec) implements ReplicationEffect {}
+    /** Applies a VolumeGroup spec to a member cluster. A failure does not stop later effects. */
+    record ApplySpec(ClusterName member, GroupName group, VolumeGroup.Spec spec)
+            implements ReplicationEffect {}
 
     /** Writes the application's status. */
     record UpdateStatus(ProtectedApplication.Status status) implements ReplicationEffect {}
 
     /** Records an event on the application. */
-    record RecordEvent(Severity severity, String reason, String message) implements ReplicationEffect {}
+    record RecordEvent(Severity severity, String reason, String message)
+            implements ReplicationEffect {}
 }

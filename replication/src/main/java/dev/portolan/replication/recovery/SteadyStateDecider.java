@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the next step of a volume group whose primary has been promoted: starts a failover or failback if one is due, and otherwise keeps the members' specs up to date. Pure.
+ * Decides the next step of a volume group whose primary has been promoted: starts a failover or
+ * failback if one is due, and otherwise keeps the members' specs up to date. Pure.
  */
 final class SteadyStateDecider {
     private final FailbackDecider failback;
@@ -25,7 +26,8 @@ final class SteadyStateDecider {
             return failover.get().prependEffects(specs.updateSecondaries());
         }
         boolean writable =
-                volumeGroup.status().writable() && volumeGroup.status().epochSeen().equals(grant.epoch());
+                volumeGroup.status().writable()
+                        && volumeGroup.status().epochSeen().equals(grant.epoch());
         if (writable) {
             Optional<GroupDecision> failbackStart = failback.tryBegin(state, specs);
             if (failbackStart.isPresent()) {
@@ -40,8 +42,9 @@ final class SteadyStateDecider {
                     volumeGroup.status().equals(VolumeGroup.Status.EMPTY)
                             ? "the primary's volume agent has not reported a status"
                             : volumeGroup.status().message();
-            return state
-                    .fenced(state.transitionPhase(), grant.reason() + (detail.isEmpty() ? "" : "; " + detail))
+            return state.fenced(
+                            state.transitionPhase(),
+                            grant.reason() + (detail.isEmpty() ? "" : "; " + detail))
                     .prependEffects(effects);
         }
         return writableDecision(state, specs).prependEffects(effects);
@@ -59,6 +62,8 @@ final class SteadyStateDecider {
         String shortfall = specs.selection().shortfall();
         return state.writable(
                 ProtectionPhase.Protecting,
-                shortfall.isEmpty() ? "waiting for a complete generation on " + replicas : shortfall);
+                shortfall.isEmpty()
+                        ? "waiting for a complete generation on " + replicas
+                        : shortfall);
     }
 }

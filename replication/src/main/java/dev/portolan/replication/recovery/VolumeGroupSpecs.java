@@ -1,7 +1,5 @@
 package dev.portolan.replication.recovery;
 
-import dev.portolan.replication.planner.ReplicationPlanner;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberCluster;
@@ -12,6 +10,7 @@ import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.model.volume.VolumeGroup.Role;
 import dev.portolan.model.volume.VolumeGroup.Spec;
 import dev.portolan.model.volume.VolumeGroup.Target;
+import dev.portolan.replication.planner.ReplicationPlanner;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.net.URI;
@@ -22,7 +21,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Builds each member cluster's desired VolumeGroup spec for the current grant, and the effects that apply those specs.
+ * Builds each member cluster's desired VolumeGroup spec for the current grant, and the effects that
+ * apply those specs.
  */
 final class VolumeGroupSpecs {
     private static final Duration MIN_SNAPSHOT_INTERVAL = Duration.ofSeconds(1);
@@ -48,29 +48,27 @@ final class VolumeGroupSpecs {
     }
 
     /**
- * Returns the effect that makes the primary stop writing and send its final generation. A step-down is irrevocable within an epoch.
- */
+     * Returns the effect that makes the primary stop writing and send its final generation. A
+     * step-down is irrevocable within an epoch.
+     */
     ReplicationEffect stepDown() {
         return applySpec(grant.primary(), desiredSpec(grant.primary(), Role.Secondary));
     }
 
-    /**
- * Like {@link #stepDown()}, but empty if the member's spec is up to date.
- */
+    /** Like {@link #stepDown()}, but empty if the member's spec is up to date. */
     Optional<ReplicationEffect> stepDownIfChanged() {
         return applyIfChanged(grant.primary(), desiredSpec(grant.primary(), Role.Secondary));
     }
 
-    /**
- * Returns an update of the primary's spec, or empty if it is up to date.
- */
+    /** Returns an update of the primary's spec, or empty if it is up to date. */
     Optional<ReplicationEffect> updatePrimaryIfChanged(ClusterName primary) {
         return applyIfChanged(primary, desiredSpec(primary, Role.Primary));
     }
 
     /**
- * Returns the spec updates for reachable secondaries: the selected replicas, and any member with a spec from an older epoch, such as a former primary.
- */
+     * Returns the spec updates for reachable secondaries: the selected replicas, and any member
+     * with a spec from an older epoch, such as a former primary.
+     */
     List<ReplicationEffect> updateSecondaries() {
         var members = new TreeSet<>(selection.replicas());
         group.volumeGroups()
@@ -103,9 +101,7 @@ final class VolumeGroupSpecs {
         return new ReplicationEffect.ApplySpec(member, group.name(), spec);
     }
 
-    /**
- * Copies the leader term from {@code other}, so that a leader change alone causes no write.
- */
+    /** Copies the leader term from {@code other}, so that a leader change alone causes no write. */
     private static Spec withTermOf(Spec spec, Spec other) {
         return new Spec(
                 spec.group(),
@@ -146,7 +142,11 @@ final class VolumeGroupSpecs {
             VolumeGroup volumeGroup = group.volumeGroups().get(replica);
             MemberCluster member = context.view().members().get(replica);
             if (volumeGroup != null && member != null && volumeGroup.status().receiverPort() > 0) {
-                targets.add(new Target(replica, receiverAddress(member), volumeGroup.status().receiverPort()));
+                targets.add(
+                        new Target(
+                                replica,
+                                receiverAddress(member),
+                                volumeGroup.status().receiverPort()));
             } else {
                 // Keep a target that is temporarily unreachable.
                 previousTarget(replica).ifPresent(targets::add);
@@ -163,9 +163,7 @@ final class VolumeGroupSpecs {
                 .findFirst();
     }
 
-    /**
- * Returns the host of a member's volume agent: its gateway, or else its API server's host.
- */
+    /** Returns the host of a member's volume agent: its gateway, or else its API server's host. */
     private static String receiverAddress(MemberCluster member) {
         return member.spec()
                 .gateway()

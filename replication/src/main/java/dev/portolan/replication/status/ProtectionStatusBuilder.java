@@ -1,10 +1,5 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.replication.recovery.ProtectionPhase;
-import dev.portolan.replication.recovery.RecoveryContext;
-import dev.portolan.replication.view.ApplicationView;
-import dev.portolan.replication.recovery.GroupDecision;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.Epoch;
@@ -12,6 +7,10 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ProtectedApplication.Replica;
 import dev.portolan.model.volume.ProtectedApplication.Status;
+import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.ProtectionPhase;
+import dev.portolan.replication.recovery.RecoveryContext;
+import dev.portolan.replication.view.ApplicationView;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds the status of a ProtectedApplication from the decisions for its volume groups. The group in the worst phase determines the phase and reason. Pure.
+ * Builds the status of a ProtectedApplication from the decisions for its volume groups. The group
+ * in the worst phase determines the phase and reason. Pure.
  */
 public final class ProtectionStatusBuilder {
     private static final String PROTECTED = "Protected";
@@ -29,11 +29,14 @@ public final class ProtectionStatusBuilder {
 
     private ProtectionStatusBuilder() {}
 
-    public static Status build(RecoveryContext context, Status before, List<GroupDecision> decisions) {
+    public static Status build(
+            RecoveryContext context, Status before, List<GroupDecision> decisions) {
         ApplicationView view = context.view();
         Instant now = context.now().wall();
         GroupDecision worst =
-                decisions.stream().max(Comparator.comparing(GroupDecision::phase, BY_SEVERITY)).orElseThrow();
+                decisions.stream()
+                        .max(Comparator.comparing(GroupDecision::phase, BY_SEVERITY))
+                        .orElseThrow();
         Optional<ClusterName> primary = commonPrimary(decisions);
         Epoch epoch =
                 decisions.stream()
@@ -45,7 +48,9 @@ public final class ProtectionStatusBuilder {
         List<Replica> replicas = ReplicaStatuses.of(view, decisions, now);
         List<Condition> conditions = before.conditions();
         boolean noAgent = view.placedCluster().filter(view::lacksVolumeApi).isPresent();
-        boolean isProtected = decisions.stream().allMatch(decision -> decision.phase() == ProtectionPhase.Protected);
+        boolean isProtected =
+                decisions.stream()
+                        .allMatch(decision -> decision.phase() == ProtectionPhase.Protected);
         conditions =
                 Condition.of(
                                 PROTECTED,
@@ -58,7 +63,8 @@ public final class ProtectionStatusBuilder {
                         .mergeInto(conditions);
         conditions = rpoCondition(context, replicas, now).mergeInto(conditions);
         conditions =
-                fencedCondition(decisions, primary.or(before::primary).isPresent(), now).mergeInto(conditions);
+                fencedCondition(decisions, primary.or(before::primary).isPresent(), now)
+                        .mergeInto(conditions);
         return new Status(
                 primary.or(before::primary),
                 epoch,
@@ -91,7 +97,8 @@ public final class ProtectionStatusBuilder {
     /**
      * @param confirmed whether an agent has ever reported writing under a lease
      */
-    private static Condition fencedCondition(List<GroupDecision> decisions, boolean confirmed, Instant now) {
+    private static Condition fencedCondition(
+            List<GroupDecision> decisions, boolean confirmed, Instant now) {
         String type = FENCED;
         if (!confirmed) {
             return Condition.of(
@@ -105,12 +112,14 @@ public final class ProtectionStatusBuilder {
                 ? Condition.of(
                         type, true, "OneWriter", "only the primary of the epoch can write", now)
                 : Condition.of(
-                        type, false, "Moving", "the lease of an older epoch may still be valid", now);
+                        type,
+                        false,
+                        "Moving",
+                        "the lease of an older epoch may still be valid",
+                        now);
     }
 
-    /**
- * Orders phases from best to worst.
- */
+    /** Orders phases from best to worst. */
     private static final Comparator<ProtectionPhase> BY_SEVERITY =
             Comparator.comparingInt(phase ->
                     switch (phase) {
@@ -121,9 +130,7 @@ public final class ProtectionStatusBuilder {
                         case Fenced -> 4;
                     });
 
-    /**
- * Returns the member on which all groups are writable, or empty if there is no such member.
- */
+    /** Returns the member on which all groups are writable, or empty if there is no such member. */
     private static Optional<ClusterName> commonPrimary(List<GroupDecision> decisions) {
         List<ClusterName> primaries =
                 decisions.stream()
@@ -136,7 +143,8 @@ public final class ProtectionStatusBuilder {
                 : Optional.empty();
     }
 
-    private static Condition rpoCondition(RecoveryContext context, List<Replica> replicas, Instant now) {
+    private static Condition rpoCondition(
+            RecoveryContext context, List<Replica> replicas, Instant now) {
         List<Instant> snapshotTimes =
                 replicas.stream()
                         .flatMap(replica -> replica.cutTime().stream())
@@ -148,7 +156,10 @@ public final class ProtectionStatusBuilder {
                     RPO_MET,
                     "Unknown",
                     "NoGeneration",
-                    snapshotTimes.size() + " of " + requiredReplicas + " replicas hold a complete generation",
+                    snapshotTimes.size()
+                            + " of "
+                            + requiredReplicas
+                            + " replicas hold a complete generation",
                     now);
         }
         Duration lag = Duration.between(snapshotTimes.get(requiredReplicas - 1), now);
@@ -157,7 +168,10 @@ public final class ProtectionStatusBuilder {
                 RPO_MET,
                 met,
                 met ? "Fresh" : "Behind",
-                "the replication lag is " + lag.toSeconds() + " s; the RPO is " + context.policy().rpo(),
+                "the replication lag is "
+                        + lag.toSeconds()
+                        + " s; the RPO is "
+                        + context.policy().rpo(),
                 now);
     }
 }

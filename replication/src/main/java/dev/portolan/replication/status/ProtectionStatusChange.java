@@ -1,9 +1,5 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.replication.recovery.ProtectionPhase;
-import dev.portolan.replication.recovery.GroupDecision;
-import dev.portolan.replication.recovery.ReplicationEffect;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.resource.Condition;
@@ -11,6 +7,9 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication.Replica;
 import dev.portolan.model.volume.ProtectedApplication.Status;
+import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.ProtectionPhase;
+import dev.portolan.replication.recovery.ReplicationEffect;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,12 +18,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The difference between two statuses of a protected application. Determines whether to write the status at once, and which events to record. Pure.
+ * The difference between two statuses of a protected application. Determines whether to write the
+ * status at once, and which events to record. Pure.
  */
 public record ProtectionStatusChange(Status before, Status after) {
-    /**
- * Returns true if anything other than generations, lags, timestamps and messages changed.
- */
+    /** Returns true if anything other than generations, lags, timestamps and messages changed. */
     public boolean isSignificant() {
         return !withoutVolatileFields(before).equals(withoutVolatileFields(after));
     }
@@ -55,9 +53,7 @@ public record ProtectionStatusChange(Status before, Status after) {
                         .toList());
     }
 
-    /**
- * Returns the events for a changed primary, list of replicas, or phase.
- */
+    /** Returns the events for a changed primary, list of replicas, or phase. */
     public List<ReplicationEffect> events(List<GroupDecision> decisions) {
         List<ReplicationEffect> events = new ArrayList<>();
         if (!after.primary().equals(before.primary())) {
@@ -67,7 +63,16 @@ public record ProtectionStatusChange(Status before, Status after) {
                                     new ReplicationEffect.RecordEvent(
                                             Severity.Normal,
                                             "PrimaryMoved",
-                                            primary + " is primary in epoch " + after.epoch() + ": " + decisions.stream().flatMap(decision -> decision.grant().stream()).map(Grant::reason).distinct().collect(Collectors.joining("; ")))));
+                                            primary
+                                                    + " is primary in epoch "
+                                                    + after.epoch()
+                                                    + ": "
+                                                    + decisions.stream()
+                                                            .flatMap(decision ->
+                                                                    decision.grant().stream())
+                                                            .map(Grant::reason)
+                                                            .distinct()
+                                                            .collect(Collectors.joining("; ")))));
         }
         if (!replicaMembers(after).equals(replicaMembers(before))) {
             events.add(

@@ -1,13 +1,12 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.replication.recovery.GenerationLineage;
-import dev.portolan.replication.recovery.GroupDecision;
-import dev.portolan.replication.view.ApplicationView;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication.Replica;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.recovery.GenerationLineage;
+import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
@@ -19,14 +18,16 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Computes {@code ProtectedApplication.status.replicas}, the generation and lag of each replica, from the members' VolumeGroup statuses. Pure.
+ * Computes {@code ProtectedApplication.status.replicas}, the generation and lag of each replica,
+ * from the members' VolumeGroup statuses. Pure.
  */
 final class ReplicaStatuses {
     private ReplicaStatuses() {}
 
     /**
- * Returns one entry per replica member. The group with the lowest generation determines the entry, because recovery needs all groups.
- */
+     * Returns one entry per replica member. The group with the lowest generation determines the
+     * entry, because recovery needs all groups.
+     */
     static List<Replica> of(ApplicationView view, List<GroupDecision> decisions, Instant now) {
         var members = new TreeSet<ClusterName>();
         decisions.forEach(decision -> members.addAll(decision.replicas()));
@@ -37,7 +38,8 @@ final class ReplicaStatuses {
         for (ClusterName member : members) {
             Replica worst = null;
             for (int i = 0; i < decisions.size(); i++) {
-                Replica replica = replica(view, view.groups().get(i), decisions.get(i), member, now);
+                Replica replica =
+                        replica(view, view.groups().get(i), decisions.get(i), member, now);
                 worst =
                         worst == null || replica.generation().compareTo(worst.generation()) < 0
                                 ? replica
@@ -58,7 +60,10 @@ final class ReplicaStatuses {
         if (volumeGroup == null) {
             return lastKnown(view, member, now);
         }
-        boolean inLineage = decision.grant().map(grant -> GenerationLineage.contains(grant, volumeGroup.status())).orElse(false);
+        boolean inLineage =
+                decision.grant()
+                        .map(grant -> GenerationLineage.contains(grant, volumeGroup.status()))
+                        .orElse(false);
         if (!inLineage) {
             return new Replica(member, Generation.NONE, Optional.empty(), Optional.empty(), false);
         }
@@ -71,8 +76,9 @@ final class ReplicaStatuses {
     }
 
     /**
- * Returns the last reported status of an unreachable member, with the lag recomputed for {@code now}.
- */
+     * Returns the last reported status of an unreachable member, with the lag recomputed for {@code
+     * now}.
+     */
     private static Replica lastKnown(ApplicationView view, ClusterName member, Instant now) {
         return view.application().status().replicas().stream()
                 .filter(replica -> replica.member().equals(member))
@@ -81,7 +87,8 @@ final class ReplicaStatuses {
                                 member,
                                 replica.generation(),
                                 replica.cutTime(),
-                                replica.cutTime().map(snapshotTime -> lagSeconds(snapshotTime, now)),
+                                replica.cutTime()
+                                        .map(snapshotTime -> lagSeconds(snapshotTime, now)),
                                 replica.verified()))
                 .findFirst()
                 .orElse(

@@ -1,5 +1,6 @@
 /**
- * Pure functions that derive the status, conditions and events of a ProtectedApplication from the decisions for its volume groups.
+ * Pure functions that derive the status, conditions and events of a ProtectedApplication from the
+ * decisions for its volume groups.
  */
 @NullMarked
 package dev.portolan.replication.status;

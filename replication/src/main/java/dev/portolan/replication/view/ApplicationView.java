@@ -22,9 +22,11 @@ import java.util.Set;
 
 /**
  * An immutable view of one protected application: the complete input of one reconciliation.
+ *
  * @param policy the referenced ReplicationPolicy, or empty if it does not exist
  * @param placement the workload's placement, or empty if it has not been placed
- * @param verdicts the scheduler's verdict on each cluster; empty if no placement policy selects the workload
+ * @param verdicts the scheduler's verdict on each cluster; empty if no placement policy selects the
+ *     workload
  * @param members all member clusters, by name
  */
 public record ApplicationView(
@@ -41,12 +43,13 @@ public record ApplicationView(
     }
 
     /**
- * The observed state of one volume group: claims that are snapshotted together.
- * @param claims the group's claims, with federation-level storage class names
- * @param grant the current epoch and primary, from a linearizable read
- * @param reachable the members that responded to the request for their VolumeGroup
- * @param volumeGroups the VolumeGroup object of each reachable member that has one
- */
+     * The observed state of one volume group: claims that are snapshotted together.
+     *
+     * @param claims the group's claims, with federation-level storage class names
+     * @param grant the current epoch and primary, from a linearizable read
+     * @param reachable the members that responded to the request for their VolumeGroup
+     * @param volumeGroups the VolumeGroup object of each reachable member that has one
+     */
     public record GroupView(
             GroupName name,
             List<ClaimStorage> claims,
@@ -61,14 +64,13 @@ public record ApplicationView(
         }
     }
 
-    /**
- * A lease and the revision at which it was read.
- */
+    /** A lease and the revision at which it was read. */
     public record ObservedLease(VolumeLease lease, Revision revision) {}
 
     /**
- * Returns the cluster that runs the workload. There is only one writer, so the cluster with the most replicas wins; ties are broken by name.
- */
+     * Returns the cluster that runs the workload. There is only one writer, so the cluster with the
+     * most replicas wins; ties are broken by name.
+     */
     public Optional<ClusterName> placedCluster() {
         return placement.stream()
                 .flatMap(placed -> placed.spec().clusters().stream())

@@ -20,9 +20,9 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 import dev.portolan.replication.view.ApplicationView.ObservedLease;
-import dev.portolan.replication.lease.VolumeLease;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,9 +44,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/**
- * Reads an {@link ApplicationView} from the store, the Raft log and the member clusters.
- */
+/** Reads an {@link ApplicationView} from the store, the Raft log and the member clusters. */
 public final class ApplicationViewReader {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationViewReader.class);
 
@@ -75,7 +73,8 @@ public final class ApplicationViewReader {
     public ApplicationView read(ProtectedApplication application) throws InterruptedException {
         Map<ClusterName, MemberCluster> clusters = new HashMap<>();
         for (StoredObject stored :
-                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL).items()) {
+                store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
+                        .items()) {
             parse(stored, MemberCluster::read)
                     .ifPresent(member -> clusters.put(member.name(), member));
         }
@@ -94,7 +93,8 @@ public final class ApplicationViewReader {
                                 ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
                         .flatMap(stored -> parse(stored, ReplicationPolicy::read)),
                 get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read)),
-                workload.map(document -> verdictCache.get(workloadKey(ref), document)).orElse(List.of()),
+                workload.map(document -> verdictCache.get(workloadKey(ref), document))
+                        .orElse(List.of()),
                 clusters,
                 groups);
     }
@@ -111,7 +111,8 @@ public final class ApplicationViewReader {
                 get(VolumeGroup.leaseKey(name))
                         .flatMap(stored ->
                                 parse(stored, VolumeLease::read)
-                                        .map(parsed -> new ObservedLease(parsed, stored.revision())));
+                                        .map(parsed ->
+                                                new ObservedLease(parsed, stored.revision())));
         boolean queryAllMembers = lease.isEmpty() && grant.filter(Grant::isRestored).isPresent();
         List<ClusterName> queried =
                 grant.isEmpty()
@@ -137,9 +138,10 @@ public final class ApplicationViewReader {
     }
 
     /**
- * Queries the members in parallel and adds their VolumeGroup objects to the given map.
- * @return the members that responded within the timeout
- */
+     * Queries the members in parallel and adds their VolumeGroup objects to the given map.
+     *
+     * @return the members that responded within the timeout
+     */
     private Set<ClusterName> fetchVolumeGroups(
             GroupName name, List<ClusterName> queried, Map<ClusterName, VolumeGroup> volumeGroups)
             throws InterruptedException {
@@ -154,7 +156,9 @@ public final class ApplicationViewReader {
             ClusterName member = queried.get(i);
             try {
                 Optional<Document> volumeGroup = responses.get(i).get();
-                volumeGroup.map(VolumeGroup::read).ifPresent(parsed -> volumeGroups.put(member, parsed));
+                volumeGroup
+                        .map(VolumeGroup::read)
+                        .ifPresent(parsed -> volumeGroups.put(member, parsed));
                 reachable.add(member);
             } catch (CancellationException e) {
                 LOG.debug("event=member-slow member={} group={}", member, name);
@@ -196,8 +200,9 @@ public final class ApplicationViewReader {
     }
 
     /**
- * Parses an object, and treats an invalid one as absent. Reporting it to its author is left to admission.
- */
+     * Parses an object, and treats an invalid one as absent. Reporting it to its author is left to
+     * admission.
+     */
     private static <T> Optional<T> parse(StoredObject stored, Function<Document, T> reader) {
         try {
             return Optional.of(reader.apply(stored.content()));

@@ -18,23 +18,28 @@ import java.util.function.Function;
 
 /**
  * Lists the PersistentVolumeClaims of a workload under the names they have in a member cluster.
- * 
- * <p>The list has the claims that the pod template references, and one {@code TEMPLATE-STATEFULSET-ORDINAL} claim for each StatefulSet claim template and replica. The latter also get the labels of the StatefulSet's selector. Pure.
+ *
+ * <p>The list has the claims that the pod template references, and one {@code
+ * TEMPLATE-STATEFULSET-ORDINAL} claim for each StatefulSet claim template and replica. The latter
+ * also get the labels of the StatefulSet's selector. Pure.
  */
 final class ClaimFinder {
     private static final int MAX_CLAIMS = 256;
 
     /**
- * Size limit of the claim templates and of the selector, whose labels are copied into every claim.
- */
+     * Size limit of the claim templates and of the selector, whose labels are copied into every
+     * claim.
+     */
     private static final int MAX_TEMPLATE_BYTES = 8 * 1024;
 
     private ClaimFinder() {}
 
     /**
- * Returns the workload's claims that match the selector, sorted by name, with federation-level storage class names.
- * @param claimLookup looks up a stored PersistentVolumeClaim by name
- */
+     * Returns the workload's claims that match the selector, sorted by name, with federation-level
+     * storage class names.
+     *
+     * @param claimLookup looks up a stored PersistentVolumeClaim by name
+     */
     static List<ClaimStorage> find(
             Document workload,
             LabelSelector selector,
@@ -68,7 +73,10 @@ final class ClaimFinder {
             String name = volume.path("persistentVolumeClaim").path("claimName").asText();
             if (!name.isEmpty()) {
                 JsonNode claim =
-                        claimLookup.apply(name).map(Document::node).orElse(MissingNode.getInstance());
+                        claimLookup
+                                .apply(name)
+                                .map(Document::node)
+                                .orElse(MissingNode.getInstance());
                 found.add(toClaimStorage(name, claim.path("spec"), labels(claim)));
             }
         }
@@ -87,7 +95,8 @@ final class ClaimFinder {
         return labels;
     }
 
-    private static ClaimStorage toClaimStorage(String name, JsonNode spec, Map<String, String> labels) {
+    private static ClaimStorage toClaimStorage(
+            String name, JsonNode spec, Map<String, String> labels) {
         List<String> accessModes = new ArrayList<>();
         spec.path("accessModes").forEach(mode -> accessModes.add(mode.asText()));
         return new ClaimStorage(

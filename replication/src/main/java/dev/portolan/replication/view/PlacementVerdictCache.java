@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A cache of the scheduler's per-cluster verdicts for protected workloads. A volume replica is useful only in a cluster where the workload could run. Entries expire after {@link #TTL}. Thread-safe.
+ * A cache of the scheduler's per-cluster verdicts for protected workloads. A volume replica is
+ * useful only in a cluster where the workload could run. Entries expire after {@link #TTL}.
+ * Thread-safe.
  */
 public final class PlacementVerdictCache {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementVerdictCache.class);
@@ -35,9 +37,10 @@ public final class PlacementVerdictCache {
     }
 
     /**
- * Returns one verdict per cluster, or none if no placement policy selects the workload.
- * @throws dev.portolan.model.resource.StoreException if the placement preview is unavailable
- */
+     * Returns one verdict per cluster, or none if no placement policy selects the workload.
+     *
+     * @throws dev.portolan.model.resource.StoreException if the placement preview is unavailable
+     */
     List<PlacementVerdict> get(ResourceKey key, Document workload) {
         Instant now = clock.instant();
         entries.values().removeIf(entry -> !entry.loadedAt().plus(TTL).isAfter(now));

@@ -1,5 +1,6 @@
 /**
- * The input of the replication controller: an immutable view of one protected application, read from the store, the Raft log, the scheduler and the member clusters.
+ * The input of the replication controller: an immutable view of one protected application, read
+ * from the store, the Raft log, the scheduler and the member clusters.
  */
 @NullMarked
 package dev.portolan.replication.view;

@@ -20,14 +20,17 @@ import java.util.List;
 import java.util.Optional;
 
 class EpochLedgerTest {
-    private static final EpochLedger INITIAL = EpochLedger.initial("shop/orders/data", new Namespace("shop"));
+    private static final EpochLedger INITIAL =
+            EpochLedger.initial("shop/orders/data", new Namespace("shop"));
     private static final Duration NO_MARGIN = Duration.ZERO;
 
     @Test
     void firstPrimaryIsPromotedInPlace() {
         EpochLedger primary = INITIAL.applySpec(spec(Role.Primary, 1));
-        assertThat(primary.nextAction(Optional.empty())).isEqualTo(new AgentAction.PromoteInPlace());
-        assertThat(primary.markAsWriter().nextAction(Optional.empty())).isEqualTo(new AgentAction.ServeAsPrimary());
+        assertThat(primary.nextAction(Optional.empty()))
+                .isEqualTo(new AgentAction.PromoteInPlace());
+        assertThat(primary.markAsWriter().nextAction(Optional.empty()))
+                .isEqualTo(new AgentAction.ServeAsPrimary());
     }
 
     @Test
@@ -58,8 +61,10 @@ class EpochLedgerTest {
     void deposedPrimaryPreservesDivergenceBeforeBecomingSecondary() {
         EpochLedger writer = INITIAL.applySpec(spec(Role.Primary, 1)).markAsWriter();
         EpochLedger deposed = writer.applySpec(spec(Role.Secondary, 2));
-        assertThat(deposed.nextAction(Optional.empty())).isEqualTo(new AgentAction.PreserveDivergence(new Epoch(1)));
-        assertThat(deposed.clearWriter().nextAction(Optional.empty())).isEqualTo(new AgentAction.ServeAsSecondary());
+        assertThat(deposed.nextAction(Optional.empty()))
+                .isEqualTo(new AgentAction.PreserveDivergence(new Epoch(1)));
+        assertThat(deposed.clearWriter().nextAction(Optional.empty()))
+                .isEqualTo(new AgentAction.ServeAsSecondary());
     }
 
     @Test
@@ -75,15 +80,22 @@ class EpochLedgerTest {
         EpochLedger writer = INITIAL.applySpec(spec(Role.Primary, 1)).markAsWriter();
         WriteFence fence =
                 WriteFence.closed(writer)
-                        .withRenewal(new WriteFence.Lease(new Epoch(1), 1_000, wall, Duration.ofSeconds(4)));
+                        .withRenewal(
+                                new WriteFence.Lease(
+                                        new Epoch(1), 1_000, wall, Duration.ofSeconds(4)));
         long nanosPerSecond = 1_000_000_000L;
-        assertThat(fence.denialReason(1_000 + 3 * nanosPerSecond, wall.plusSeconds(3), NO_MARGIN)).isEmpty();
+        assertThat(fence.denialReason(1_000 + 3 * nanosPerSecond, wall.plusSeconds(3), NO_MARGIN))
+                .isEmpty();
         assertThat(fence.denialReason(1_000 + 4 * nanosPerSecond, wall.plusSeconds(3), NO_MARGIN))
                 .hasValueSatisfying(reason -> assertThat(reason).contains("4000 ms ago"));
         assertThat(fence.denialReason(1_000 + nanosPerSecond, wall.plusSeconds(60), NO_MARGIN))
                 .as("suspended for a minute")
                 .isPresent();
-        assertThat(fence.denialReason(1_000 + 3 * nanosPerSecond, wall.plusSeconds(3), Duration.ofMillis(1_500)))
+        assertThat(
+                        fence.denialReason(
+                                1_000 + 3 * nanosPerSecond,
+                                wall.plusSeconds(3),
+                                Duration.ofMillis(1_500)))
                 .as("within the margin")
                 .isPresent();
     }
@@ -101,8 +113,14 @@ class EpochLedgerTest {
 
     @Test
     void survivesJsonRoundTrip() {
-        EpochLedger ledger = INITIAL.applySpec(spec(Role.Primary, 3)).markAsWriter().withStepDown(new Generation(9));
-        assertThat(Json.read(Document.parse(Json.document(ledger).toBytes()).node(), EpochLedger.class))
+        EpochLedger ledger =
+                INITIAL.applySpec(spec(Role.Primary, 3))
+                        .markAsWriter()
+                        .withStepDown(new Generation(9));
+        assertThat(
+                        Json.read(
+                                Document.parse(Json.document(ledger).toBytes()).node(),
+                                EpochLedger.class))
                 .isEqualTo(ledger);
     }
 

@@ -7,9 +7,9 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
-import dev.portolan.replication.view.ApplicationView.ObservedLease;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.lease.VolumeLease;
+import dev.portolan.replication.view.ApplicationView.ObservedLease;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -20,21 +20,19 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A volume agent for the fencing simulation: the real {@link EpochLedger} and {@link WriteFence} over a volume that is a list of integers. Persistent state survives {@link #restart}. A paused agent does nothing, and handles pending responses when it resumes.
+ * A volume agent for the fencing simulation: the real {@link EpochLedger} and {@link WriteFence}
+ * over a volume that is a list of integers. Persistent state survives {@link #restart}. A paused
+ * agent does nothing, and handles pending responses when it resumes.
  */
 public final class SimulatedAgent {
     private static final Duration LEASE_DURATION = Duration.ofSeconds(2);
     private static final long SNAPSHOT_INTERVAL_MILLIS = 700;
 
-    /**
- * The simulated clock, network and control cluster, and the callbacks that record history.
- */
+    /** The simulated clock, network and control cluster, and the callbacks that record history. */
     public interface Environment {
         long nowMillis();
 
-        /**
- * Returns true once fault injection has ended.
- */
+        /** Returns true once fault injection has ended. */
         boolean isFaultFree();
 
         Random random();
@@ -78,9 +76,7 @@ public final class SimulatedAgent {
         fence = WriteFence.closed(EpochLedger.initial("shop/orders/data", new Namespace("shop")));
     }
 
-    /**
- * Stores a spec in the member's API. The agent reads it at its next tick.
- */
+    /** Stores a spec in the member's API. The agent reads it at its next tick. */
     public void applySpec(VolumeGroup.Spec spec) {
         storedSpec = Optional.of(spec);
     }
@@ -104,9 +100,7 @@ public final class SimulatedAgent {
         return paused;
     }
 
-    /**
- * Simulates a power cycle, which loses the lease and other in-memory state.
- */
+    /** Simulates a power cycle, which loses the lease and other in-memory state. */
     public void restart() {
         fence = WriteFence.closed(fence.ledger());
         observedSpec = Optional.empty();
@@ -117,9 +111,7 @@ public final class SimulatedAgent {
         return !paused && fence.denialReason(nanos(), wall(), Duration.ZERO).isEmpty();
     }
 
-    /**
- * Simulates the pod: appends a value if the fence permits it.
- */
+    /** Simulates the pod: appends a value if the fence permits it. */
     public void write() {
         if (isWritable()) {
             int value = environment.random().nextInt();
@@ -132,7 +124,8 @@ public final class SimulatedAgent {
         if (paused) {
             return;
         }
-        storedSpec.filter(spec -> spec.epoch().compareTo(ledger().epochSeen()) >= 0)
+        storedSpec
+                .filter(spec -> spec.epoch().compareTo(ledger().epochSeen()) >= 0)
                 .ifPresent(spec -> observedSpec = Optional.of(spec));
         observedSpec.ifPresent(spec -> {
             updateLedger(ledger().applySpec(spec));
@@ -155,7 +148,9 @@ public final class SimulatedAgent {
             }
             case AgentAction.PromoteFromSnapshot(Generation from) -> promote(from);
             case AgentAction.ServeAsPrimary() -> {
-                if (isWritable() && environment.nowMillis() - lastSnapshotMillis >= SNAPSHOT_INTERVAL_MILLIS) {
+                if (isWritable()
+                        && environment.nowMillis() - lastSnapshotMillis
+                                >= SNAPSHOT_INTERVAL_MILLIS) {
                     takeSnapshot(floor);
                 }
                 send(spec);
@@ -178,7 +173,8 @@ public final class SimulatedAgent {
         Optional<Snapshot> newest =
                 Optional.ofNullable(generations.lastEntry())
                         .map(java.util.Map.Entry::getValue)
-                        .filter(snapshot -> snapshot.id().epoch().next().equals(ledger().epochSeen()))
+                        .filter(snapshot ->
+                                snapshot.id().epoch().next().equals(ledger().epochSeen()))
                         .filter(snapshot -> snapshot.id().number().compareTo(from) > 0);
         newest.or(() ->
                         generations.descendingMap().values().stream()
@@ -229,7 +225,8 @@ public final class SimulatedAgent {
             environment.schedule(
                     30 + environment.random().nextInt(1_000),
                     () ->
-                            environment.peer(self, target.member())
+                            environment
+                                    .peer(self, target.member())
                                     .ifPresent(peer -> peer.receive(self, epoch, snapshot)));
         }
     }
@@ -240,7 +237,9 @@ public final class SimulatedAgent {
                     epoch.equals(ledger().epochSeen())
                             && ledger().role().equals(Optional.of(Role.Secondary))
                             && ledger().writer().equals(Epoch.NONE)
-                            && observedSpec.flatMap(VolumeGroup.Spec::primary).equals(Optional.of(sender))
+                            && observedSpec
+                                    .flatMap(VolumeGroup.Spec::primary)
+                                    .equals(Optional.of(sender))
                             && (generations.isEmpty()
                                     || generations.lastKey().compareTo(snapshot.id()) <= 0);
             if (admitted) {
@@ -249,9 +248,7 @@ public final class SimulatedAgent {
         });
     }
 
-    /**
- * Reads the lease, records the time, and renews. Every message is delayed and may be lost.
- */
+    /** Reads the lease, records the time, and renews. Every message is delayed and may be lost. */
     private void renew() {
         boolean timedOut = environment.nowMillis() - renewalStartMillis > 1_500;
         if (!ledger().role().equals(Optional.of(Role.Primary)) || (renewing && !timedOut)) {
@@ -264,7 +261,8 @@ public final class SimulatedAgent {
                     randomLatencyMillis(),
                     () -> {
                         Optional<ObservedLease> observed = environment.lease();
-                        environment.schedule(randomLatencyMillis(), () -> whenRunning(() -> renew(observed)));
+                        environment.schedule(
+                                randomLatencyMillis(), () -> whenRunning(() -> renew(observed)));
                     });
         }
     }
@@ -305,7 +303,10 @@ public final class SimulatedAgent {
                                                 fence =
                                                         fence.withRenewal(
                                                                 new WriteFence.Lease(
-                                                                        epoch, nanos, wall, LEASE_DURATION));
+                                                                        epoch,
+                                                                        nanos,
+                                                                        wall,
+                                                                        LEASE_DURATION));
                                             }
                                         }));
                     }
@@ -314,8 +315,12 @@ public final class SimulatedAgent {
 
     private long randomLatencyMillis() {
         return 10L
-                + environment.random()
-                        .nextInt(environment.isFaultFree() || environment.random().nextInt(10) > 0 ? 120 : 1_500);
+                + environment
+                        .random()
+                        .nextInt(
+                                environment.isFaultFree() || environment.random().nextInt(10) > 0
+                                        ? 120
+                                        : 1_500);
     }
 
     private void whenRunning(Runnable action) {
@@ -335,7 +340,8 @@ public final class SimulatedAgent {
                 ledger().epochSeen(),
                 ledger().isWriter() && isWritable(),
                 newest.map(snapshot -> snapshot.id().number()).orElse(Generation.NONE),
-                newest.map(snapshot -> Instant.parse("2026-01-01T00:00:00Z").plusMillis(snapshot.timeMillis())),
+                newest.map(snapshot ->
+                        Instant.parse("2026-01-01T00:00:00Z").plusMillis(snapshot.timeMillis())),
                 newest.isPresent(),
                 List.of(),
                 7070,

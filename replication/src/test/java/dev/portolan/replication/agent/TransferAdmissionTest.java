@@ -23,7 +23,8 @@ class TransferAdmissionTest {
 
     @Test
     void secondaryAcceptsTransferFromPrimaryOfItsEpoch() {
-        assertThat(admission(Role.Secondary, 0, 40).rejectionReason(hello(5, PRIMARY, 41))).isEmpty();
+        assertThat(admission(Role.Secondary, 0, 40).rejectionReason(hello(5, PRIMARY, 41)))
+                .isEmpty();
     }
 
     @Test
@@ -37,7 +38,9 @@ class TransferAdmissionTest {
 
     @Test
     void rejectsSenderThatIsNotThePrimary() {
-        assertThat(admission(Role.Secondary, 0, 40).rejectionReason(hello(5, new ClusterName("dub"), 41)))
+        assertThat(
+                        admission(Role.Secondary, 0, 40)
+                                .rejectionReason(hello(5, new ClusterName("dub"), 41)))
                 .contains("dub is not the primary of epoch 5");
     }
 

@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tests failover, failback and restore with real agents, directories and sockets, by comparing a database's journal byte for byte.
+ * Tests failover, failback and restore with real agents, directories and sockets, by comparing a
+ * database's journal byte for byte.
  */
 @Timeout(90)
 class VolumeRecoveryIT {
@@ -56,7 +57,8 @@ class VolumeRecoveryIT {
             try (WriterPod lon = new WriterPod(federation, "lon")) {
                 await().atMost(TIMEOUT).until(() -> lon.content().length > replicated.length + 100);
                 federation.heal("fra");
-                await().atMost(TIMEOUT).until(() -> hasGroupDirectory(federation, "fra", "divergence-e1"));
+                await().atMost(TIMEOUT)
+                        .until(() -> hasGroupDirectory(federation, "fra", "divergence-e1"));
                 awaitPrimary(federation, "fra", 3);
                 await().atMost(TIMEOUT).until(() -> lon.lastDenial().isPresent());
                 byte[] afterFailback = Files.readAllBytes(journalOf(federation, "fra"));
@@ -113,7 +115,9 @@ class VolumeRecoveryIT {
                 awaitPrimary(federation, "fra", 3);
                 await().atMost(TIMEOUT).until(() -> fra.epochs().contains(new Epoch(3)));
                 assertThat(federation.events())
-                        .anyMatch(event -> event.startsWith("WriterFoundAgain: restore: the members report lon"));
+                        .anyMatch(event ->
+                                event.startsWith(
+                                        "WriterFoundAgain: restore: the members report lon"));
                 assertThat(fra.content()).startsWith(lon.content());
             }
         }
@@ -149,7 +153,8 @@ class VolumeRecoveryIT {
         return federation.member(member).createClaimDirectory(CLAIM).resolve("journal");
     }
 
-    private static boolean hasGroupDirectory(ReplicationTestbed federation, String member, String directory) {
+    private static boolean hasGroupDirectory(
+            ReplicationTestbed federation, String member, String directory) {
         try (Stream<Path> groups = Files.list(federation.dataDirectory(member))) {
             List<Path> found = groups.map(group -> group.resolve(directory)).toList();
             return found.stream().anyMatch(Files::isDirectory);
@@ -158,9 +163,7 @@ class VolumeRecoveryIT {
         }
     }
 
-    /**
- * A stand-in for a pod that tries to append a line through the write gate every 10 ms.
- */
+    /** A stand-in for a pod that tries to append a line through the write gate every 10 ms. */
     private static final class WriterPod implements AutoCloseable {
         private final ReplicationTestbed federation;
         private final String member;

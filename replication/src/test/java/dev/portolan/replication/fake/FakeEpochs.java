@@ -23,9 +23,7 @@ public final class FakeEpochs implements EpochStore {
         return Optional.ofNullable(grants.get(group));
     }
 
-    /**
- * Resets a group's grant to the one in a backup. The highest term is retained.
- */
+    /** Resets a group's grant to the one in a backup. The highest term is retained. */
     public synchronized void restore(GroupName group, Optional<Grant> backup) {
         grants.remove(group);
         backup.ifPresent(grant -> grants.put(group, grant));

@@ -16,15 +16,14 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/**
- * A {@link LeaseApi} that uses a store directly, and fails while {@code reachable} is false.
- */
+/** A {@link LeaseApi} that uses a store directly, and fails while {@code reachable} is false. */
 public record FakeLeaseApi(ResourceStore store, BooleanSupplier reachable, InstantSource clock)
         implements LeaseApi {
     @Override
     public Optional<VersionedLease> find(GroupName group) {
         requireReachable();
-        return store.get(VolumeGroup.leaseKey(group), ReadConsistency.LINEARIZABLE).map(FakeLeaseApi::toVersionedLease);
+        return store.get(VolumeGroup.leaseKey(group), ReadConsistency.LINEARIZABLE)
+                .map(FakeLeaseApi::toVersionedLease);
     }
 
     @Override

@@ -6,8 +6,8 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.agent.MemberVolumeApi;
 import dev.portolan.replication.agent.ClaimMounts;
+import dev.portolan.replication.agent.MemberVolumeApi;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,9 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * A fake member cluster with VolumeGroup objects in memory and a directory for each claim.
- */
+/** A fake member cluster with VolumeGroup objects in memory and a directory for each claim. */
 public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     private final Path claimsRoot;
     private final Map<String, Document> objects = new ConcurrentHashMap<>();
@@ -42,9 +40,7 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
         return Optional.ofNullable(objects.get(name));
     }
 
-    /**
- * Applies a spec, or returns empty if the leader's term is stale, as real members do.
- */
+    /** Applies a spec, or returns empty if the leader's term is stale, as real members do. */
     synchronized Optional<Document> apply(Document object, Term term) {
         if (term.compareTo(highestTerm) < 0) {
             return Optional.empty();

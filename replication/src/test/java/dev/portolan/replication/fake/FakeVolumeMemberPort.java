@@ -13,10 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * A {@link MemberPort} over {@link FakeVolumeMember} instances. Supports only get and apply.
- */
-public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members) implements MemberPort {
+/** A {@link MemberPort} over {@link FakeVolumeMember} instances. Supports only get and apply. */
+public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
+        implements MemberPort {
     @Override
     public Optional<Document> get(ClusterName member, ResourceKey key) {
         return requireReachable(member).get(key.name());

@@ -9,9 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 
-/**
- * An {@link AgentNetwork} in which every agent listens on its own loopback port.
- */
+/** An {@link AgentNetwork} in which every agent listens on its own loopback port. */
 final class LoopbackAgentNetwork implements AgentNetwork {
     private static final int BACKLOG = 64;
 

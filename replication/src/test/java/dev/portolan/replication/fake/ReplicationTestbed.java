@@ -11,8 +11,8 @@ import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlacementRequest;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -25,12 +25,12 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
-import dev.portolan.replication.controller.ReplicationController;
 import dev.portolan.replication.agent.AgentClock;
 import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.PauseBarrier;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
+import dev.portolan.replication.controller.ReplicationController;
 import dev.portolan.replication.mover.SharedKey;
 
 import java.nio.charset.StandardCharsets;
@@ -45,7 +45,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A replication controller and fake member clusters in one process, with real agents, directories and sockets. Protects one StatefulSet, {@code orders}, with one claim, {@code data-orders-0}.
+ * A replication controller and fake member clusters in one process, with real agents, directories
+ * and sockets. Protects one StatefulSet, {@code orders}, with one claim, {@code data-orders-0}.
  */
 public final class ReplicationTestbed implements AutoCloseable {
     public static final Namespace SHOP = new Namespace("shop");
@@ -111,9 +112,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                                                         .getBytes(StandardCharsets.UTF_8))))));
     }
 
-    /**
- * Stores the MemberCluster with the given Ready condition.
- */
+    /** Stores the MemberCluster with the given Ready condition. */
     public void setReady(String name, boolean ready) {
         MemberClusterFixture member =
                 aCluster(name)
@@ -125,9 +124,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                 (ready ? member.readySince(now) : member.notReadySince(now)).document());
     }
 
-    /**
- * Makes a member unreachable and not ready. Its agent keeps running without API access.
- */
+    /** Makes a member unreachable and not ready. Its agent keeps running without API access. */
     public void isolate(String name) {
         member(name).setReachable(false);
         setReady(name, false);
@@ -139,8 +136,8 @@ public final class ReplicationTestbed implements AutoCloseable {
     }
 
     /**
- * Stores the workload, placement, policy and ProtectedApplication, and starts the controller.
- */
+     * Stores the workload, placement, policy and ProtectedApplication, and starts the controller.
+     */
     public void protect(String placedOn, String preferred) {
         put(
                 new ResourceKey(ResourceType.STATEFUL_SETS, SHOP, "orders"),
@@ -182,9 +179,7 @@ public final class ReplicationTestbed implements AutoCloseable {
         startLeader(1);
     }
 
-    /**
- * Simulates a leader change by replacing the controller, which loses its in-memory state.
- */
+    /** Simulates a leader change by replacing the controller, which loses its in-memory state. */
     public void startLeader(long term) {
         if (controller != null) {
             controller.close();
@@ -230,16 +225,12 @@ public final class ReplicationTestbed implements AutoCloseable {
                         ""));
     }
 
-    /**
- * Returns the grant that a backup taken now would contain.
- */
+    /** Returns the grant that a backup taken now would contain. */
     public Optional<Grant> backup() {
         return epochs.current(GROUP);
     }
 
-    /**
- * Simulates the loss of all control nodes and a restore from the given backup.
- */
+    /** Simulates the loss of all control nodes and a restore from the given backup. */
     public void restore(Optional<Grant> backup, long term) {
         controller.close();
         epochs.restore(GROUP, backup.map(Grant::restored));

@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * An in-memory store for tests. Supports one write per transaction, and no watches or history.
- */
+/** An in-memory store for tests. Supports one write per transaction, and no watches or history. */
 public final class SingleWriteStore implements ResourceStore {
     private final TreeMap<ResourceKey, StoredObject> objects = new TreeMap<>();
     private Revision revision = Revision.ZERO;
@@ -35,7 +33,8 @@ public final class SingleWriteStore implements ResourceStore {
     }
 
     @Override
-    public synchronized ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level) {
+    public synchronized ResourceList list(
+            ResourceType type, Namespace namespace, ReadConsistency level) {
         return new ResourceList(
                 revision,
                 objects.values().stream()
@@ -55,9 +54,7 @@ public final class SingleWriteStore implements ResourceStore {
         return objects.keySet().stream().map(ResourceKey::type).distinct().toList();
     }
 
-    /**
- * Creates or replaces an object unconditionally.
- */
+    /** Creates or replaces an object unconditionally. */
     public synchronized void put(ResourceKey key, Document content) {
         StoredObject before = objects.get(key);
         revision = revision.next();
@@ -67,9 +64,7 @@ public final class SingleWriteStore implements ResourceStore {
                         key, before == null ? revision : before.created(), revision, content));
     }
 
-    /**
- * Removes an object without advancing the revision.
- */
+    /** Removes an object without advancing the revision. */
     synchronized void remove(ResourceKey key) {
         objects.remove(key);
     }

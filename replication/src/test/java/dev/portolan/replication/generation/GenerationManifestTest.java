@@ -18,7 +18,8 @@ final class GenerationManifestTest {
         assertThat(manifestWithLinkAndDirectory("outer").entries()).hasSize(2);
         assertThatThrownBy(() -> manifestWithLinkAndDirectory("out/a/b"))
                 .hasMessage("data/out/a/b is below a symbolic link");
-        assertThatThrownBy(() -> manifestWithLinkAndDirectory("out")).hasMessage("data/out is listed twice");
+        assertThatThrownBy(() -> manifestWithLinkAndDirectory("out"))
+                .hasMessage("data/out is listed twice");
     }
 
     private static GenerationManifest manifestWithLinkAndDirectory(String directory) {

@@ -86,16 +86,17 @@ class GenerationStoreTest {
                 .anySatisfy(path -> assertThat(path).endsWith("content/data/inner/wal"))
                 .anySatisfy(path -> assertThat(path).endsWith("content/data/inner"))
                 .anySatisfy(path -> assertThat(path).endsWith("content/data"))
-                .contains(root.toString(), directory.resolve("agent").toString(), directory.toString());
+                .contains(
+                        root.toString(),
+                        directory.resolve("agent").toString(),
+                        directory.toString());
     }
 
     private interface Action {
         void run() throws IOException;
     }
 
-    /**
- * Runs an action and returns the paths that it synced, according to Java Flight Recorder.
- */
+    /** Runs an action and returns the paths that it synced, according to Java Flight Recorder. */
     private List<String> syncedPaths(Action action) throws IOException {
         try (var recording = new Recording()) {
             recording.enable("jdk.FileForce").withThreshold(Duration.ZERO);
@@ -116,7 +117,8 @@ class GenerationStoreTest {
 
     private GenerationManifest takeSnapshot(GenerationStore store, long number) {
         var id = new GenerationId(EPOCH, new Generation(number));
-        try (StagedGeneration staged = store.stageSnapshot(id, Instant.EPOCH, Map.of("data", volume))) {
+        try (StagedGeneration staged =
+                store.stageSnapshot(id, Instant.EPOCH, Map.of("data", volume))) {
             staged.commit();
             return staged.manifest();
         }

@@ -27,7 +27,8 @@ class FrameLimitsTest {
         new MoverFrame(MoverFrame.Type.PAGES, new byte[0]).write(new DataOutputStream(out));
         byte[] header = ByteBuffer.wrap(out.toByteArray()).putInt(6, Integer.MAX_VALUE).array();
 
-        assertThatThrownBy(() -> MoverFrame.read(new DataInputStream(new ByteArrayInputStream(header))))
+        assertThatThrownBy(() ->
+                        MoverFrame.read(new DataInputStream(new ByteArrayInputStream(header))))
                 .hasMessageContaining("a frame of 2147483647 bytes");
     }
 

@@ -11,8 +11,8 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationId;
-import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.StagedGeneration;
 
 import org.junit.jupiter.api.AfterEach;
@@ -99,7 +99,8 @@ class GenerationTransferIT {
         send(takeSnapshot(1));
         Path restored = Files.createDirectories(root.resolve("restored"));
         replica.restore(replica.newest().orElseThrow(), Map.of("data", restored));
-        assertThat(replica.matchesVolumes(source.newest().orElseThrow(), Map.of("data", restored))).isTrue();
+        assertThat(replica.matchesVolumes(source.newest().orElseThrow(), Map.of("data", restored)))
+                .isTrue();
         assertThat(Files.readSymbolicLink(restored.resolve("current"))).isEqualTo(Path.of("wal"));
         assertThat(restored.resolve("big")).hasSameBinaryContentAs(volume.resolve("big"));
     }
@@ -124,7 +125,8 @@ class GenerationTransferIT {
             assertThatThrownBy(() -> sender(KEY).send(socket, source, manifest, EPOCH))
                     .isInstanceOf(ReplicationException.class);
         }
-        await().atMost(Duration.ofSeconds(10)).until(() -> directoryNames(root.resolve("copy")).isEmpty());
+        await().atMost(Duration.ofSeconds(10))
+                .until(() -> directoryNames(root.resolve("copy")).isEmpty());
         assertThat(replica.newest()).isEmpty();
         send(manifest);
         assertThat(replica.newest()).contains(manifest);
@@ -161,7 +163,8 @@ class GenerationTransferIT {
         Files.write(file, content);
         Path target = Files.createDirectories(root.resolve("restored"));
         Files.writeString(target.resolve("precious"), "still here");
-        assertThatThrownBy(() -> replica.restore(replica.newest().orElseThrow(), Map.of("data", target)))
+        assertThatThrownBy(() ->
+                        replica.restore(replica.newest().orElseThrow(), Map.of("data", target)))
                 .hasMessageContaining("page 4 of db does not match its digest");
         assertThat(target.resolve("precious")).exists();
     }
@@ -170,7 +173,8 @@ class GenerationTransferIT {
     void timesOutWhenReceiverStopsReading() throws IOException {
         Files.write(volume.resolve("db"), randomBytes(16 * MIB, 7));
         GenerationManifest manifest = takeSnapshot(1);
-        try (Socket delegate = new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort());
+        try (Socket delegate =
+                        new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort());
                 Socket stalled = new StalledSocket(delegate)) {
             delegate.setSoTimeout(1_000);
             assertThatThrownBy(() -> sender(KEY).send(stalled, source, manifest, EPOCH))
@@ -229,13 +233,15 @@ class GenerationTransferIT {
             Files.writeString(volume.resolve("db"), "cut " + i);
             send(takeSnapshot(i));
         }
-        assertThat(directoryNames(root.resolve("copy"))).containsExactlyInAnyOrder("e5-g3", "e5-g4");
+        assertThat(directoryNames(root.resolve("copy")))
+                .containsExactlyInAnyOrder("e5-g3", "e5-g4");
     }
 
     private GenerationManifest takeSnapshot(long number) {
         var id = new GenerationId(EPOCH, new Generation(number));
         try (StagedGeneration staged =
-                source.stageSnapshot(id, Instant.parse("2026-01-01T00:00:00Z"), Map.of("data", volume))) {
+                source.stageSnapshot(
+                        id, Instant.parse("2026-01-01T00:00:00Z"), Map.of("data", volume))) {
             staged.commit();
             return staged.manifest();
         }
@@ -245,8 +251,8 @@ class GenerationTransferIT {
         return send(manifest, KEY, EPOCH);
     }
 
-    private GenerationSender.TransferStats send(GenerationManifest manifest, SharedKey key, Epoch epoch)
-            throws IOException {
+    private GenerationSender.TransferStats send(
+            GenerationManifest manifest, SharedKey key, Epoch epoch) throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort())) {
             socket.setSoTimeout(5_000);
@@ -300,9 +306,7 @@ class GenerationTransferIT {
         };
     }
 
-    /**
- * A fault injector that flips one bit, or closes the connection, at a given stream offset.
- */
+    /** A fault injector that flips one bit, or closes the connection, at a given stream offset. */
     private record FlakyOutput(int flipOffset, int closeOffset) {
         OutputStream wrap(Socket socket) throws IOException {
             OutputStream out = socket.getOutputStream();
@@ -322,9 +326,7 @@ class GenerationTransferIT {
         }
     }
 
-    /**
- * A socket whose peer stops reading after 1 MiB: later writes block until it is closed.
- */
+    /** A socket whose peer stops reading after 1 MiB: later writes block until it is closed. */
     private static final class StalledSocket extends Socket {
         private final Socket delegate;
         private final CountDownLatch closed = new CountDownLatch(1);

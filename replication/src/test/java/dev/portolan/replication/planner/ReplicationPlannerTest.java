@@ -1,7 +1,5 @@
 package dev.portolan.replication.planner;
 
-import dev.portolan.replication.ReplicationOptions;
-
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +11,7 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
+import dev.portolan.replication.ReplicationOptions;
 
 import org.junit.jupiter.api.Test;
 
@@ -58,8 +57,10 @@ class ReplicationPlannerTest {
 
     @Test
     void replacesUnreadyReplicaOnlyAfterGracePeriod() {
-        MemberClusterFixture recentlyLost = clusterWithStorage("vir").notReadySince(NOW.minusSeconds(10));
-        MemberClusterFixture longLost = clusterWithStorage("vir").notReadySince(NOW.minusSeconds(3600));
+        MemberClusterFixture recentlyLost =
+                clusterWithStorage("vir").notReadySince(NOW.minusSeconds(10));
+        MemberClusterFixture longLost =
+                clusterWithStorage("vir").notReadySince(NOW.minusSeconds(3600));
         assertThat(
                         select(
                                         spec(1, "region"),
@@ -119,11 +120,21 @@ class ReplicationPlannerTest {
     @Test
     void honorsSchedulerRejectionsExceptForDataLocality() {
         assertThat(
-                        select(spec(1, "region"), List.of(), "capacity", fra(), clusterWithStorage("lon"))
+                        select(
+                                        spec(1, "region"),
+                                        List.of(),
+                                        "capacity",
+                                        fra(),
+                                        clusterWithStorage("lon"))
                                 .replicas())
                 .isEmpty();
         assertThat(
-                        select(spec(1, "region"), List.of(), "primary", fra(), clusterWithStorage("lon"))
+                        select(
+                                        spec(1, "region"),
+                                        List.of(),
+                                        "primary",
+                                        fra(),
+                                        clusterWithStorage("lon"))
                                 .replicas())
                 .containsExactly(new ClusterName("lon"));
     }
@@ -131,7 +142,12 @@ class ReplicationPlannerTest {
     @Test
     void makesNoNewCopyWithoutPermissionOrWithoutAPolicy() {
         assertThat(
-                        select(spec(1, "region"), List.of(), "permission", fra(), clusterWithStorage("lon"))
+                        select(
+                                        spec(1, "region"),
+                                        List.of(),
+                                        "permission",
+                                        fra(),
+                                        clusterWithStorage("lon"))
                                 .replicas())
                 .isEmpty();
         var vir = new ClusterName("vir");
@@ -141,7 +157,10 @@ class ReplicationPlannerTest {
                         new ClusterName("fra"),
                         List.of(vir),
                         Optional.of(new ClusterName("lon")),
-                        List.of(fra().build(), clusterWithStorage("lon").build(), clusterWithStorage("vir").build()),
+                        List.of(
+                                fra().build(),
+                                clusterWithStorage("lon").build(),
+                                clusterWithStorage("vir").build()),
                         List.of(),
                         List.of());
         assertThat(planner.select(unselected, NOW).replicas()).containsExactly(vir);
@@ -160,8 +179,8 @@ class ReplicationPlannerTest {
     }
 
     /**
- * @param refusedBy the scheduler filter that rejects the cluster "lon", or an empty string
- */
+     * @param refusedBy the scheduler filter that rejects the cluster "lon", or an empty string
+     */
     private ReplicationPlanner.Selection select(
             ReplicationPolicy.Spec policy,
             List<String> current,
@@ -169,7 +188,8 @@ class ReplicationPlannerTest {
             MemberClusterFixture... members) {
         List<MemberCluster> clusters = new ArrayList<>();
         Arrays.stream(members).map(MemberClusterFixture::build).forEach(clusters::add);
-        PlacementVerdict verdict = new PlacementVerdict(new ClusterName("lon"), 0, 0, 0, List.of(), refusedBy, "no");
+        PlacementVerdict verdict =
+                new PlacementVerdict(new ClusterName("lon"), 0, 0, 0, List.of(), refusedBy, "no");
         return planner.select(
                 new ReplicationPlanner.Input(
                         policy,

@@ -1,7 +1,5 @@
 package dev.portolan.replication.simulation;
 
-import dev.portolan.replication.view.ApplicationView;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
@@ -12,6 +10,7 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
+import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Instant;
@@ -25,9 +24,7 @@ import java.util.Optional;
 final class FencingFixture {
     static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
 
-    /**
- * The leaders' wall-clock time at the start of the simulation.
- */
+    /** The leaders' wall-clock time at the start of the simulation. */
     static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     static final List<ClaimStorage> CLAIMS =
@@ -69,7 +66,10 @@ final class FencingFixture {
             GroupView group) {
         return new ApplicationView(
                 new ProtectedApplication(
-                        group.name().namespace(), group.name().application(), APPLICATION_SPEC, status),
+                        group.name().namespace(),
+                        group.name().application(),
+                        APPLICATION_SPEC,
+                        status),
                 Optional.of(POLICY),
                 Optional.of(PLACEMENT),
                 members.keySet().stream()

@@ -4,32 +4,30 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.simulation.VirtualTime;
 import dev.portolan.model.volume.ProtectedApplication;
-import dev.portolan.replication.view.ApplicationView.ObservedLease;
 import dev.portolan.replication.agent.SimulatedAgent;
 import dev.portolan.replication.lease.VolumeLease;
+import dev.portolan.replication.view.ApplicationView.ObservedLease;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
 /**
- * A deterministic simulation of the fencing protocol. Runs the real reconciler and the agents' real fencing logic on one thread in virtual time; one seed determines every choice.
- * 
- * <p>Injected faults: overlapping leaders, lost and delayed messages, partitioned, paused and restarted members, clock drift, and restores of the control cluster from a backup.
+ * A deterministic simulation of the fencing protocol. Runs the real reconciler and the agents' real
+ * fencing logic on one thread in virtual time; one seed determines every choice.
+ *
+ * <p>Injected faults: overlapping leaders, lost and delayed messages, partitioned, paused and
+ * restarted members, clock drift, and restores of the control cluster from a backup.
  */
 final class FencingSimulation implements SimulatedAgent.Environment {
     private static final List<String> MEMBER_NAMES = List.of("a", "b", "c");
 
-    /**
- * A restore is assumed to take longer than a lease plus the clock drift.
- */
+    /** A restore is assumed to take longer than a lease plus the clock drift. */
     private static final long MIN_RESTORE_MILLIS = 4_000;
 
     private final Random random;
 
-    /**
- * The virtual clock, in milliseconds.
- */
+    /** The virtual clock, in milliseconds. */
     private final VirtualTime time = new VirtualTime();
 
     private final SimulatedControlState control = new SimulatedControlState();
@@ -40,8 +38,8 @@ final class FencingSimulation implements SimulatedAgent.Environment {
     private boolean faultsEnabled = true;
 
     /**
- * @param withRestores whether to also destroy and restore the control cluster at random
- */
+     * @param withRestores whether to also destroy and restore the control cluster at random
+     */
     FencingSimulation(long seed, boolean withRestores) {
         this.withRestores = withRestores;
         random = new Random(seed);
@@ -58,9 +56,7 @@ final class FencingSimulation implements SimulatedAgent.Environment {
         every(1, () -> history.recordOpenGates(time.now(), members.writableMembers()), 37);
     }
 
-    /**
- * Runs with faults, then without, so that the group can fail back to the preferred member.
- */
+    /** Runs with faults, then without, so that the group can fail back to the preferred member. */
     void run(long faultyMillis, long faultFreeMillis) {
         schedule(400, this::injectFault);
         time.advance(faultyMillis);

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks over many random fault schedules that there is at most one writer, and that every new primary starts from a prefix of the write history.
+ * Checks over many random fault schedules that there is at most one writer, and that every new
+ * primary starts from a prefix of the write history.
  */
 class FencingSimulationTest {
     private static final int SEEDS = 200;
@@ -25,9 +26,7 @@ class FencingSimulationTest {
         assertThat(grants).as("grants over %d seeds", SEEDS).isGreaterThan(3 * SEEDS);
     }
 
-    /**
- * Replays seeds that exposed a bug.
- */
+    /** Replays seeds that exposed a bug. */
     @ParameterizedTest
     @ValueSource(longs = {35})
     void regressionSeedsPass(long seed) {
@@ -42,9 +41,7 @@ class FencingSimulationTest {
         }
     }
 
-    /**
- * Replays seeds where a restore did not query every member, or skipped epochs.
- */
+    /** Replays seeds where a restore did not query every member, or skipped epochs. */
     @ParameterizedTest
     @ValueSource(longs = {80, 207, 449, 532, 2621})
     void restoreRegressionSeedsPass(long seed) {

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The member clusters of {@link FencingSimulation}: their agents, the network between them, and their readiness as seen by the control cluster.
+ * The member clusters of {@link FencingSimulation}: their agents, the network between them, and
+ * their readiness as seen by the control cluster.
  */
 final class SimulatedAgentFleet {
     static final long PROBE_INTERVAL_MILLIS = 250;
@@ -35,9 +36,10 @@ final class SimulatedAgentFleet {
     }
 
     /**
- * Adds a member that has been ready for ten seconds.
- * @param clockRate the speed of its clock relative to virtual time
- */
+     * Adds a member that has been ready for ten seconds.
+     *
+     * @param clockRate the speed of its clock relative to virtual time
+     */
     SimulatedAgent join(ClusterName member, double clockRate) {
         var agent = new SimulatedAgent(member, environment, clockRate);
         agents.put(member, agent);
@@ -54,9 +56,7 @@ final class SimulatedAgentFleet {
         return agents.get(member);
     }
 
-    /**
- * Returns the members whose write gate is open.
- */
+    /** Returns the members whose write gate is open. */
     List<ClusterName> writableMembers() {
         return agents.keySet().stream().filter(member -> agents.get(member).isWritable()).toList();
     }
@@ -69,9 +69,7 @@ final class SimulatedAgentFleet {
         partitioned.remove(member);
     }
 
-    /**
- * Ends all partitions and pauses.
- */
+    /** Ends all partitions and pauses. */
     void heal() {
         partitioned.clear();
         agents.values().forEach(SimulatedAgent::resume);
@@ -81,23 +79,22 @@ final class SimulatedAgentFleet {
         return partitioned.contains(member);
     }
 
-    /**
- * Decides whether one message to or from a member is delivered.
- */
+    /** Decides whether one message to or from a member is delivered. */
     boolean deliversMessage(ClusterName member) {
         return !isPartitioned(member) && !isMessageLost();
     }
 
-    /**
- * Drops one message in ten while faults are enabled.
- */
+    /** Drops one message in ten while faults are enabled. */
     boolean isMessageLost() {
         return !environment.isFaultFree() && environment.random().nextInt(10) == 0;
     }
 
     void probe(ClusterName member) {
         boolean responsive = !isPartitioned(member) && !agents.get(member).isPaused();
-        long silentMillis = responsive ? 0 : silentMillisByMember.getOrDefault(member, 0L) + PROBE_INTERVAL_MILLIS;
+        long silentMillis =
+                responsive
+                        ? 0
+                        : silentMillisByMember.getOrDefault(member, 0L) + PROBE_INTERVAL_MILLIS;
         silentMillisByMember.put(member, silentMillis);
         boolean nowReady = silentMillis < NOT_READY_AFTER_MILLIS;
         if (nowReady != isReady(member)) {
@@ -110,14 +107,13 @@ final class SimulatedAgentFleet {
         return ready.get(member);
     }
 
-    /**
- * Returns the MemberCluster objects as the control cluster would store them.
- */
+    /** Returns the MemberCluster objects as the control cluster would store them. */
     Map<ClusterName, MemberCluster> clusters() {
         Map<ClusterName, MemberCluster> clusters = new HashMap<>();
         for (ClusterName name : agents.keySet()) {
             Instant since = FencingFixture.START.plusMillis(lastTransitionMillis.get(name));
-            var member = aCluster(name.value()).withMemberStorageClass("std", true, Bytes.ofGibi(9));
+            var member =
+                    aCluster(name.value()).withMemberStorageClass("std", true, Bytes.ofGibi(9));
             clusters.put(
                     name,
                     (isReady(name) ? member.readySince(since) : member.notReadySince(since))

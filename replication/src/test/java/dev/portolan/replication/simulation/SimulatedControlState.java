@@ -1,25 +1,23 @@
 package dev.portolan.replication.simulation;
 
-import dev.portolan.replication.recovery.ReplicationEffect;
-
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.EpochStore.Outcome;
 import dev.portolan.model.volume.ProtectedApplication;
-import dev.portolan.replication.view.ApplicationView.ObservedLease;
 import dev.portolan.replication.fake.FakeEpochs;
 import dev.portolan.replication.lease.VolumeLease;
+import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.view.ApplicationView.ObservedLease;
 
 import java.util.Optional;
 
 /**
- * The control cluster's stored state in {@link FencingSimulation}: the grant, the lease and the application status. Can be destroyed and restored from the latest backup.
+ * The control cluster's stored state in {@link FencingSimulation}: the grant, the lease and the
+ * application status. Can be destroyed and restored from the latest backup.
  */
 final class SimulatedControlState {
-    /**
- * The content of a backup. Leases are not backed up.
- */
+    /** The content of a backup. Leases are not backed up. */
     private record Backup(Optional<Grant> grant, ProtectedApplication.Status status) {}
 
     private final FakeEpochs epochs = new FakeEpochs();
@@ -28,8 +26,9 @@ final class SimulatedControlState {
     private long leaseRevision;
 
     /**
- * Incremented when the control cluster is destroyed, which cancels its leaders' pending actions.
- */
+     * Incremented when the control cluster is destroyed, which cancels its leaders' pending
+     * actions.
+     */
     private int incarnation;
 
     private boolean isDestroyed;
@@ -54,9 +53,10 @@ final class SimulatedControlState {
     }
 
     /**
- * Stores a lease, and returns false on a revision conflict.
- * @param expected the revision to replace, or empty to create the lease
- */
+     * Stores a lease, and returns false on a revision conflict.
+     *
+     * @param expected the revision to replace, or empty to create the lease
+     */
     boolean compareAndSetLease(VolumeLease next, Optional<Revision> expected) {
         if (!expected.equals(lease().map(ObservedLease::revision))) {
             return false;
@@ -87,8 +87,9 @@ final class SimulatedControlState {
     }
 
     /**
- * Destroys the control cluster. Does nothing and returns false if it is already destroyed or no backup has a grant.
- */
+     * Destroys the control cluster. Does nothing and returns false if it is already destroyed or no
+     * backup has a grant.
+     */
     boolean destroy() {
         if (isDestroyed || backup.grant().isEmpty()) {
             return false;
@@ -98,9 +99,7 @@ final class SimulatedControlState {
         return true;
     }
 
-    /**
- * Rolls back to the latest backup. The members keep their newer state.
- */
+    /** Rolls back to the latest backup. The members keep their newer state. */
     void restore() {
         epochs.restore(FencingFixture.GROUP, backup.grant().map(Grant::restored));
         status = backup.status();

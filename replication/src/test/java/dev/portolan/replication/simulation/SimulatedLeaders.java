@@ -1,18 +1,17 @@
 package dev.portolan.replication.simulation;
 
-import dev.portolan.replication.recovery.ReplicationEffect;
-import dev.portolan.replication.controller.ReplicationReconciler;
-import dev.portolan.replication.recovery.ReconcileTime;
-import dev.portolan.replication.ReplicationOptions;
-import dev.portolan.replication.view.ApplicationView;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.EpochStore.Raised;
 import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.agent.SimulatedAgent;
+import dev.portolan.replication.controller.ReplicationReconciler;
+import dev.portolan.replication.recovery.ReconcileTime;
+import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,7 +21,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The current and deposed leaders of {@link FencingSimulation}. Each runs {@link ReplicationReconciler} and executes the effects with random delays, so that leaders interleave.
+ * The current and deposed leaders of {@link FencingSimulation}. Each runs {@link
+ * ReplicationReconciler} and executes the effects with random delays, so that leaders interleave.
  */
 final class SimulatedLeaders {
     private static final long RECONCILE_INTERVAL_MILLIS = 300;
@@ -56,17 +56,16 @@ final class SimulatedLeaders {
         this.history = history;
     }
 
-    /**
- * Returns the number of grants committed.
- */
+    /** Returns the number of grants committed. */
     int grantCount() {
         return grantCount;
     }
 
     /**
- * Starts a new term and, unless the control cluster is destroyed, its leader.
- * @param termIncrement the amount to add to the term
- */
+     * Starts a new term and, unless the control cluster is destroyed, its leader.
+     *
+     * @param termIncrement the amount to add to the term
+     */
     void elect(int termIncrement) {
         term += termIncrement;
         if (!control.isDestroyed()) {
@@ -75,8 +74,8 @@ final class SimulatedLeaders {
     }
 
     /**
- * Reconciles once and schedules the next run. A deposed leader keeps running for a random time.
- */
+     * Reconciles once and schedules the next run. A deposed leader keeps running for a random time.
+     */
     private void lead(long leaderTerm, ReplicationReconciler.State state) {
         if (leaderTerm < term && environment.random().nextInt(4) == 0) {
             return; // The leader notices that it was deposed.
@@ -91,7 +90,9 @@ final class SimulatedLeaders {
                         new Term(leaderTerm));
         long delayMillis = environment.random().nextInt(200);
         execute(result.effects(), 0, leaderTerm, delayMillis);
-        scheduleInControlCluster(RECONCILE_INTERVAL_MILLIS + delayMillis + environment.random().nextInt(100), () -> lead(leaderTerm, result.state()));
+        scheduleInControlCluster(
+                RECONCILE_INTERVAL_MILLIS + delayMillis + environment.random().nextInt(100),
+                () -> lead(leaderTerm, result.state()));
     }
 
     private ApplicationView view() {
@@ -101,7 +102,9 @@ final class SimulatedLeaders {
             boolean queried = members.isReady(member) || queriesAllMembers();
             if (queried && members.deliversMessage(member)) {
                 reachable.add(member);
-                members.agent(member).volumeGroup().ifPresent(object -> volumeGroups.put(member, object));
+                members.agent(member)
+                        .volumeGroup()
+                        .ifPresent(object -> volumeGroups.put(member, object));
             }
         }
         return FencingFixture.view(
@@ -120,9 +123,7 @@ final class SimulatedLeaders {
         return control.lease().isEmpty() && control.grant().filter(Grant::isRestored).isPresent();
     }
 
-    /**
- * Schedules an action that is dropped if the control cluster is destroyed first.
- */
+    /** Schedules an action that is dropped if the control cluster is destroyed first. */
     private void scheduleInControlCluster(long delayMillis, Runnable action) {
         int incarnation = control.incarnation();
         environment.schedule(
@@ -134,13 +135,17 @@ final class SimulatedLeaders {
                 });
     }
 
-    private void execute(List<ReplicationEffect> effects, int index, long leaderTerm, long delayMillis) {
+    private void execute(
+            List<ReplicationEffect> effects, int index, long leaderTerm, long delayMillis) {
         if (index == effects.size()) {
             return;
         }
-        Runnable continuation = () -> execute(effects, index + 1, leaderTerm, environment.random().nextInt(60));
+        Runnable continuation =
+                () -> execute(effects, index + 1, leaderTerm, environment.random().nextInt(60));
         switch (effects.get(index)) {
-            case ReplicationEffect.RaiseEpoch raise -> scheduleInControlCluster(delayMillis, () -> raise(raise, leaderTerm, continuation));
+            case ReplicationEffect.RaiseEpoch raise ->
+                    scheduleInControlCluster(
+                            delayMillis, () -> raise(raise, leaderTerm, continuation));
             case ReplicationEffect.SealLease seal ->
                     scheduleInControlCluster(
                             delayMillis,
@@ -151,9 +156,13 @@ final class SimulatedLeaders {
                             });
             case ReplicationEffect.ApplySpec apply -> {
                 // A request that timed out may still be delivered later.
-                long extraDelayMillis = environment.random().nextInt(12) == 0 ? environment.random().nextInt(4_000) : 0;
+                long extraDelayMillis =
+                        environment.random().nextInt(12) == 0
+                                ? environment.random().nextInt(4_000)
+                                : 0;
                 if (!members.isMessageLost()) {
-                    environment.schedule(delayMillis + extraDelayMillis, () -> deliver(apply, leaderTerm));
+                    environment.schedule(
+                            delayMillis + extraDelayMillis, () -> deliver(apply, leaderTerm));
                 }
                 scheduleInControlCluster(delayMillis, continuation);
             }

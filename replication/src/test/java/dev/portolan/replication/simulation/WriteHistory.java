@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The invariant checker of the fencing simulation. Records events in true time order, and checks that each epoch has one writer, writes never go back to an older epoch, at most one gate is open, and every promotion starts from a prefix of the earlier writes.
+ * The invariant checker of the fencing simulation. Records events in true time order, and checks
+ * that each epoch has one writer, writes never go back to an older epoch, at most one gate is open,
+ * and every promotion starts from a prefix of the earlier writes.
  */
 final class WriteHistory {
     private final long seed;
     private final Map<Long, ClusterName> writers = new HashMap<>();
     private final Map<Long, Grant> grants = new HashMap<>();
 
-    /**
- * For each epoch, the initial volume content followed by that epoch's writes.
- */
+    /** For each epoch, the initial volume content followed by that epoch's writes. */
     private final Map<Long, List<Integer>> contentByEpoch = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
@@ -36,7 +36,9 @@ final class WriteHistory {
     void recordWrite(long nowMillis, ClusterName member, long epoch, int value) {
         writeCount++;
         if (epoch < highestEpoch) {
-            addViolation(nowMillis, member + " wrote under epoch " + epoch + " after epoch " + highestEpoch);
+            addViolation(
+                    nowMillis,
+                    member + " wrote under epoch " + epoch + " after epoch " + highestEpoch);
         }
         highestEpoch = Math.max(highestEpoch, epoch);
         ClusterName writer = writers.computeIfAbsent(epoch, key -> member);
@@ -58,7 +60,9 @@ final class WriteHistory {
     void recordPromotion(ClusterName member, long epoch, List<Integer> content) {
         List<Integer> before = contentByEpoch.getOrDefault(previousEpoch(epoch), List.of());
         if (content.size() > before.size() || !before.subList(0, content.size()).equals(content)) {
-            addViolation(epoch, member + " was promoted with content that is not a prefix of the history");
+            addViolation(
+                    epoch,
+                    member + " was promoted with content that is not a prefix of the history");
         }
         Grant grant = grants.get(epoch);
         if (grant.reason().startsWith("failback:") && content.size() != before.size()) {
@@ -67,11 +71,12 @@ final class WriteHistory {
         contentByEpoch.put(epoch, new ArrayList<>(content));
     }
 
-    /**
- * Returns the latest earlier epoch that had a promotion or a write, or 0.
- */
+    /** Returns the latest earlier epoch that had a promotion or a write, or 0. */
     private long previousEpoch(long epoch) {
-        return contentByEpoch.keySet().stream().filter(candidate -> candidate < epoch).max(Long::compare).orElse(0L);
+        return contentByEpoch.keySet().stream()
+                .filter(candidate -> candidate < epoch)
+                .max(Long::compare)
+                .orElse(0L);
     }
 
     private void addViolation(long nowMillis, String description) {

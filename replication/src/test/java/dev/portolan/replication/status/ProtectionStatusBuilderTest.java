@@ -1,11 +1,5 @@
 package dev.portolan.replication.status;
 
-import dev.portolan.replication.recovery.ProtectionPhase;
-import dev.portolan.replication.recovery.RecoveryContext;
-import dev.portolan.replication.recovery.ReconcileTime;
-import dev.portolan.replication.view.ApplicationView;
-import dev.portolan.replication.recovery.GroupDecision;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -16,6 +10,11 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.ProtectionPhase;
+import dev.portolan.replication.recovery.ReconcileTime;
+import dev.portolan.replication.recovery.RecoveryContext;
+import dev.portolan.replication.view.ApplicationView;
 
 import org.junit.jupiter.api.Test;
 
@@ -43,9 +42,12 @@ class ProtectionStatusBuilderTest {
 
     @Test
     void noConditionStaysTrueWithoutAPolicy() {
-        var status = ProtectionStatusBuilder.withoutPolicy(application(afterSeal(CONFIRMED)), Instant.EPOCH);
+        var status =
+                ProtectionStatusBuilder.withoutPolicy(
+                        application(afterSeal(CONFIRMED)), Instant.EPOCH);
         assertThat(trueConditions(status)).isEmpty();
-        assertThat(ProtectionStatusBuilder.withoutPolicy(application(status), Instant.MAX)).isEqualTo(status);
+        assertThat(ProtectionStatusBuilder.withoutPolicy(application(status), Instant.MAX))
+                .isEqualTo(status);
     }
 
     private static ProtectedApplication.Status afterSeal(ProtectedApplication.Status before) {

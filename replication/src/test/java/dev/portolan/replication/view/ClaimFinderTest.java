@@ -21,7 +21,8 @@ class ClaimFinderTest {
     void aClaimNameCannotLeaveItsNamespace(String spec) {
         Document statefulSet = Document.parse(("{'spec':{" + spec + "}}").replace('\'', '"'));
         assertThatThrownBy(() ->
-                        ClaimFinder.find(statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
+                        ClaimFinder.find(
+                                statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
                 .hasMessageContaining("is not the name of a claim");
     }
 
@@ -33,7 +34,8 @@ class ClaimFinderTest {
                                 + " {}]}}");
 
         assertThatThrownBy(() ->
-                        ClaimFinder.find(statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
+                        ClaimFinder.find(
+                                statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
                 .hasMessageContaining("4294967294 volumes; at most 256");
     }
 }

@@ -2,18 +2,12 @@ package dev.portolan.scheduler.divide;
 
 import java.util.Arrays;
 
-/**
- * Selects the best-ranked subset of clusters whose combined capacity fits a replica count.
- */
+/** Selects the best-ranked subset of clusters whose combined capacity fits a replica count. */
 public final class BestSubset {
-    /**
- * The replica capacity of each cluster, best-ranked first.
- */
+    /** The replica capacity of each cluster, best-ranked first. */
     private final int[] caps;
 
-    /**
- * Indexes in descending order of capacity; computed lazily.
- */
+    /** Indexes in descending order of capacity; computed lazily. */
     private int[] byCapacity = new int[0];
 
     private BestSubset(int[] caps) {
@@ -21,8 +15,9 @@ public final class BestSubset {
     }
 
     /**
- * Returns the minimum number of clusters that fit the replicas. If they cannot fit, returns the number of clusters with any capacity.
- */
+     * Returns the minimum number of clusters that fit the replicas. If they cannot fit, returns the
+     * number of clusters with any capacity.
+     */
     public static int minClustersFor(int[] caps, int replicas) {
         int[] sorted = caps.clone();
         Arrays.sort(sorted);
@@ -36,10 +31,13 @@ public final class BestSubset {
     }
 
     /**
- * Returns the subset of at most {@code maxSize} clusters that fits the replicas and is lexicographically best by rank. If none fits, returns the best of the subsets with the most capacity.
- * @param caps capacities, best-ranked first; a cluster with 0 is never chosen
- * @return indexes into {@code caps}, ascending
- */
+     * Returns the subset of at most {@code maxSize} clusters that fits the replicas and is
+     * lexicographically best by rank. If none fits, returns the best of the subsets with the most
+     * capacity.
+     *
+     * @param caps capacities, best-ranked first; a cluster with 0 is never chosen
+     * @return indexes into {@code caps}, ascending
+     */
     public static int[] choose(int[] caps, int maxSize, int replicas) {
         return new BestSubset(caps).choose(maxSize, replicas);
     }
@@ -51,7 +49,11 @@ public final class BestSubset {
         long total = 0;
         for (int i = 0; i < caps.length && count < chosen.length; i++) {
             long totalWithCluster = total + caps[i];
-            if (caps[i] > 0 && totalWithCluster + maxCapacityAfter(i, maxSize - count - 1, target - totalWithCluster) >= target) {
+            if (caps[i] > 0
+                    && totalWithCluster
+                                    + maxCapacityAfter(
+                                            i, maxSize - count - 1, target - totalWithCluster)
+                            >= target) {
                 chosen[count] = i;
                 total = totalWithCluster;
                 count++;
@@ -61,8 +63,9 @@ public final class BestSubset {
     }
 
     /**
- * Returns the largest combined capacity of {@code count} clusters ranked after {@code position}, capped at {@code replicas}.
- */
+     * Returns the largest combined capacity of {@code count} clusters ranked after {@code
+     * position}, capped at {@code replicas}.
+     */
     private long maxCapacityAfter(int position, int count, long replicas) {
         long nextRankedTotal = 0;
         for (int i = position + 1; i < caps.length && i <= position + (long) count; i++) {

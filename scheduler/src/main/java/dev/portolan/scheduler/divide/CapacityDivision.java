@@ -3,7 +3,8 @@ package dev.portolan.scheduler.divide;
 import java.util.List;
 
 /**
- * Divides new replicas in proportion to free capacity. Existing replicas stay, because free capacity changes constantly. A scale-down removes replicas in proportion to the current shares.
+ * Divides new replicas in proportion to free capacity. Existing replicas stay, because free
+ * capacity changes constantly. A scale-down removes replicas in proportion to the current shares.
  */
 public final class CapacityDivision implements DivisionStrategy {
     @Override
@@ -21,7 +22,9 @@ public final class CapacityDivision implements DivisionStrategy {
         for (int i = 0; i < spare.length; i++) {
             spare[i] = slots.get(i).cap() - retained[i];
         }
-        int[] shares = WebsterApportionment.apportion((int) (replicas - totalRetained), spare, spare, zeros, retained);
+        int[] shares =
+                WebsterApportionment.apportion(
+                        (int) (replicas - totalRetained), spare, spare, zeros, retained);
         for (int i = 0; i < shares.length; i++) {
             shares[i] += retained[i];
         }

@@ -3,15 +3,14 @@ package dev.portolan.scheduler.divide;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Adjusts a division to satisfy the {@code minGroups} of spread rules.
- */
+/** Adjusts a division to satisfy the {@code minGroups} of spread rules. */
 public final class MinimumSpread {
     private MinimumSpread() {}
 
     /**
- * Moves single replicas from the fullest slot to unused ones until {@code minSlots} are in use, as far as capacity and replicas allow.
- */
+     * Moves single replicas from the fullest slot to unused ones until {@code minSlots} are in use,
+     * as far as capacity and replicas allow.
+     */
     public static void ensureMinSlots(int[] shares, List<DivisionSlot> slots, int minSlots) {
         int used = 0;
         for (int share : shares) {

@@ -4,7 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Implements {@code avoidDisruption}: follows another strategy without moving running replicas. A scale-up adds to slots below their ideal share, and a scale-down removes from slots above it.
+ * Implements {@code avoidDisruption}: follows another strategy without moving running replicas. A
+ * scale-up adds to slots below their ideal share, and a scale-down removes from slots above it.
  */
 public final class NonDisruptiveDivision implements DivisionStrategy {
     private final DivisionStrategy delegate;
@@ -22,13 +23,15 @@ public final class NonDisruptiveDivision implements DivisionStrategy {
         }
         if (totalRetained < replicas) {
             int[] shares = delegate.divide(replicas, slots);
-            ShareBounds.raiseToFloors(shares, slots, retained, replicas - Arrays.stream(shares).sum());
+            ShareBounds.raiseToFloors(
+                    shares, slots, retained, replicas - Arrays.stream(shares).sum());
             return shares;
         }
         return delegate.divide(
                 replicas,
                 slots.stream()
-                        .map(slot -> new DivisionSlot(slot.retainable(), slot.current(), slot.weight()))
+                        .map(slot ->
+                                new DivisionSlot(slot.retainable(), slot.current(), slot.weight()))
                         .toList());
     }
 }

@@ -4,9 +4,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Packs replicas into the fewest and best-ranked clusters, filling each before the next: 12 replicas over capacities 10 and 8 become 10 + 2.
- * 
- * <p>Clusters in use that outrank every unused cluster keep their replicas and are filled first. A scale-down keeps the fewest of them that already run enough.
+ * Packs replicas into the fewest and best-ranked clusters, filling each before the next: 12
+ * replicas over capacities 10 and 8 become 10 + 2.
+ *
+ * <p>Clusters in use that outrank every unused cluster keep their replicas and are filled first. A
+ * scale-down keeps the fewest of them that already run enough.
  */
 public final class PackDivision implements DivisionStrategy {
     @Override
@@ -16,7 +18,9 @@ public final class PackDivision implements DivisionStrategy {
         int leadingInUse = countLeadingInUse(slots);
         int[] retained = new int[leadingInUse];
         Arrays.setAll(retained, i -> slots.get(i).retainable());
-        for (int i : BestSubset.choose(retained, BestSubset.minClustersFor(retained, remaining), remaining)) {
+        for (int i :
+                BestSubset.choose(
+                        retained, BestSubset.minClustersFor(retained, remaining), remaining)) {
             shares[i] = Math.min(remaining, retained[i]);
             remaining -= shares[i];
         }
@@ -27,7 +31,8 @@ public final class PackDivision implements DivisionStrategy {
         }
         List<DivisionSlot> others = slots.subList(leadingInUse, slots.size());
         int[] caps = others.stream().mapToInt(DivisionSlot::cap).toArray();
-        for (int chosen : BestSubset.choose(caps, BestSubset.minClustersFor(caps, remaining), remaining)) {
+        for (int chosen :
+                BestSubset.choose(caps, BestSubset.minClustersFor(caps, remaining), remaining)) {
             int share = Math.min(remaining, caps[chosen]);
             shares[leadingInUse + chosen] = share;
             remaining -= share;

@@ -4,7 +4,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The replicas that one scheduling decision assigns to each cluster, by fleet index. Filled by one thread, then only read.
+ * The replicas that one scheduling decision assigns to each cluster, by fleet index. Filled by one
+ * thread, then only read.
  */
 public final class ReplicaAllocation {
     private final int[] shares;
@@ -21,37 +22,30 @@ public final class ReplicaAllocation {
         return shares[cluster];
     }
 
-    /**
- * Returns true if the cluster gets the object, possibly with zero replicas.
- */
+    /** Returns true if the cluster gets the object, possibly with zero replicas. */
     public boolean isChosen(int cluster) {
         return chosen.get(cluster);
     }
 
-    /**
- * Returns the indexes of the clusters that get the object.
- */
+    /** Returns the indexes of the clusters that get the object. */
     public int[] chosen() {
         return chosen.stream().toArray();
     }
 
     /**
- * Returns the number of replicas that are unassigned, or left on a cluster that cannot run them.
- */
+     * Returns the number of replicas that are unassigned, or left on a cluster that cannot run
+     * them.
+     */
     public int unplaced() {
         return unplaced;
     }
 
-    /**
- * Returns the number of replicas that fit but were dropped because of {@code allOrNothing}.
- */
+    /** Returns the number of replicas that fit but were dropped because of {@code allOrNothing}. */
     public int withheld() {
         return withheld;
     }
 
-    /**
- * Returns the number of replicas that quotas do not admit.
- */
+    /** Returns the number of replicas that quotas do not admit. */
     public int blockedByQuota() {
         return blockedByQuota;
     }
@@ -60,16 +54,12 @@ public final class ReplicaAllocation {
         blockedByQuota += replicas;
     }
 
-    /**
- * Marks a cluster as a target, even if it gets no replicas.
- */
+    /** Marks a cluster as a target, even if it gets no replicas. */
     public void choose(int cluster) {
         chosen.set(cluster);
     }
 
-    /**
- * Adds replicas to a cluster's share.
- */
+    /** Adds replicas to a cluster's share. */
     public void add(int cluster, int replicas) {
         shares[cluster] += replicas;
         if (shares[cluster] > 0) {
@@ -77,9 +67,7 @@ public final class ReplicaAllocation {
         }
     }
 
-    /**
- * Clears all assignments, because {@code allOrNothing} forbids a partial placement.
- */
+    /** Clears all assignments, because {@code allOrNothing} forbids a partial placement. */
     public void withholdAll() {
         withheld = placed();
         Arrays.fill(shares, 0);

@@ -10,15 +10,19 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Adjusts a division to a policy's maximum skew and minimum replicas by moving one replica at a time. Each step takes logarithmic time, since a policy can force a step per replica.
+ * Adjusts a division to a policy's maximum skew and minimum replicas by moving one replica at a
+ * time. Each step takes logarithmic time, since a policy can force a step per replica.
  */
 public final class ShareBounds {
     private ShareBounds() {}
 
     /**
- * Moves replicas from the fullest slot to the emptiest one with spare capacity, until they differ by at most {@code maxSkew}. Ties favour the current placement, so that rescheduling changes nothing.
- * @param maxSkew 0 for no limit
- */
+     * Moves replicas from the fullest slot to the emptiest one with spare capacity, until they
+     * differ by at most {@code maxSkew}. Ties favour the current placement, so that rescheduling
+     * changes nothing.
+     *
+     * @param maxSkew 0 for no limit
+     */
     public static void limitSkew(int[] shares, List<DivisionSlot> slots, int maxSkew) {
         if (maxSkew == 0 || shares.length < 2) {
             return;
@@ -43,7 +47,8 @@ public final class ShareBounds {
                     }
                 };
         IntStream.range(0, shares.length).forEach(slot -> add.accept(slot, 0));
-        while (!receivers.isEmpty() && shares[donors.first()] - shares[receivers.first()] > maxSkew) {
+        while (!receivers.isEmpty()
+                && shares[donors.first()] - shares[receivers.first()] > maxSkew) {
             int receiver = receivers.first();
             add.accept(donors.first(), -1);
             add.accept(receiver, 1);
@@ -51,11 +56,15 @@ public final class ShareBounds {
     }
 
     /**
- * Raises slots to their minimums. Slots that currently meet their minimum come first, then slots in use, then the rest by rank. The replicas come from the unassigned ones, then from the largest surplus, then from the slots last in that order.
- * @param floors the minimum of each slot, at most its capacity
- * @param unassigned the number of replicas that no slot has yet
- */
-    public static void raiseToFloors(int[] shares, List<DivisionSlot> slots, int[] floors, int unassigned) {
+     * Raises slots to their minimums. Slots that currently meet their minimum come first, then
+     * slots in use, then the rest by rank. The replicas come from the unassigned ones, then from
+     * the largest surplus, then from the slots last in that order.
+     *
+     * @param floors the minimum of each slot, at most its capacity
+     * @param unassigned the number of replicas that no slot has yet
+     */
+    public static void raiseToFloors(
+            int[] shares, List<DivisionSlot> slots, int[] floors, int unassigned) {
         int spare = unassigned;
         PriorityQueue<Integer> donors = aboveFloors(shares, slots, floors);
         int last = shares.length - 1;
@@ -91,8 +100,9 @@ public final class ShareBounds {
     }
 
     /**
- * Queues the slots above their floors: largest surplus first, then largest gain in this division, then worst rank.
- */
+     * Queues the slots above their floors: largest surplus first, then largest gain in this
+     * division, then worst rank.
+     */
     private static PriorityQueue<Integer> aboveFloors(
             int[] shares, List<DivisionSlot> slots, int[] floors) {
         var queue =

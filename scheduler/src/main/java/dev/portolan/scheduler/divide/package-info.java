@@ -1,6 +1,4 @@
-/**
- * Strategies that divide a replica count among ranked clusters, using only integer arithmetic.
- */
+/** Strategies that divide a replica count among ranked clusters, using only integer arithmetic. */
 @NullMarked
 package dev.portolan.scheduler.divide;
 

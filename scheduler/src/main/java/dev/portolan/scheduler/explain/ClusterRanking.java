@@ -10,14 +10,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The filter results and scores of all clusters for one scheduling decision. Clusters are identified by fleet index. Immutable.
+ * The filter results and scores of all clusters for one scheduling decision. Clusters are
+ * identified by fleet index. Immutable.
  */
 public final class ClusterRanking {
     private static final int INDEX_BITS = 20;
 
-    /**
- * Scores are rounded to 10^-8 for ranking. The cluster name breaks ties.
- */
+    /** Scores are rounded to 10^-8 for ranking. The cluster name breaks ties. */
     private static final double SCORE_SCALE = 1e8;
 
     private static final double MAX_SCORE = 100;
@@ -27,15 +26,14 @@ public final class ClusterRanking {
     private final List<ClusterScorer> scorers;
     private final double[] weights;
 
-    /**
- * The clusters that passed the filters, ascending. The score arrays use the same order.
- */
+    /** The clusters that passed the filters, ascending. The score arrays use the same order. */
     private final int[] candidates;
 
     private final double[][] values;
     private final double[] totals;
 
-    private ClusterRanking(SchedulingContext context, FilterResults filterResults, List<ClusterScorer> scorers) {
+    private ClusterRanking(
+            SchedulingContext context, FilterResults filterResults, List<ClusterScorer> scorers) {
         this.context = context;
         this.filterResults = filterResults;
         this.scorers = scorers;
@@ -54,7 +52,8 @@ public final class ClusterRanking {
         }
     }
 
-    public static ClusterRanking of(SchedulingContext context, List<ClusterFilter> filters, List<ClusterScorer> scorers) {
+    public static ClusterRanking of(
+            SchedulingContext context, List<ClusterFilter> filters, List<ClusterScorer> scorers) {
         return new ClusterRanking(context, FilterResults.evaluate(context, filters), scorers);
     }
 
@@ -78,31 +77,30 @@ public final class ClusterRanking {
         return filterResults;
     }
 
-    /**
- * Returns true if the cluster may take the workload, or already has it and may keep it.
- */
+    /** Returns true if the cluster may take the workload, or already has it and may keep it. */
     public boolean isCandidate(int cluster) {
         FilterResult result = filterResults.get(cluster);
-        return result == FilterResult.ALLOW || (result == FilterResult.KEEP_ONLY && context.isAssignedTo(cluster));
+        return result == FilterResult.ALLOW
+                || (result == FilterResult.KEEP_ONLY && context.isAssignedTo(cluster));
     }
 
     /**
- * Returns the maximum replicas for a cluster. A candidate's current replicas always count as fitting.
- */
+     * Returns the maximum replicas for a cluster. A candidate's current replicas always count as
+     * fitting.
+     */
     public int maxReplicas(int cluster) {
         return switch (filterResults.get(cluster)) {
             case ALLOW ->
                     Math.max(
-                            Math.min(context.fit().maxPods(cluster), context.quota().maxOn(cluster)),
+                            Math.min(
+                                    context.fit().maxPods(cluster), context.quota().maxOn(cluster)),
                             context.replicasOn(cluster));
             case KEEP_ONLY -> context.replicasOn(cluster);
             case EVICT, FORBID -> 0;
         };
     }
 
-    /**
- * Returns the candidates by descending score, then by name.
- */
+    /** Returns the candidates by descending score, then by name. */
     public int[] ranked() {
         long[] keys = new long[candidates.length];
         for (int i = 0; i < keys.length; i++) {
@@ -118,16 +116,15 @@ public final class ClusterRanking {
     }
 
     /**
- * Returns the weighted mean of a cluster's scores, from 0 to 100, or 0 if it is not a candidate.
- */
+     * Returns the weighted mean of a cluster's scores, from 0 to 100, or 0 if it is not a
+     * candidate.
+     */
     public double totalScore(int cluster) {
         int index = Arrays.binarySearch(candidates, cluster);
         return index < 0 ? 0 : totals[index];
     }
 
-    /**
- * Receives each of a candidate's scores that has a positive weight.
- */
+    /** Receives each of a candidate's scores that has a positive weight. */
     interface ScoreVisitor {
         void visit(ClusterScorer scorer, double weight, double value);
     }

@@ -1,16 +1,16 @@
 package dev.portolan.scheduler.explain;
 
 import dev.portolan.model.placement.ClusterReplicas;
-import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ClusterGroup;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.scheduler.divide.ReplicaAllocation;
 import dev.portolan.scheduler.filter.CapacityFilter;
 import dev.portolan.scheduler.filter.ClusterFilter;
-import dev.portolan.scheduler.filter.QuotaFilter;
 import dev.portolan.scheduler.filter.FilterResult;
+import dev.portolan.scheduler.filter.QuotaFilter;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import org.jspecify.annotations.Nullable;
@@ -26,12 +26,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Builds the {@link Plan} of a scheduling decision, including its explanations. The summary is formatted immediately; per-cluster verdicts are formatted only when read. Immutable.
+ * Builds the {@link Plan} of a scheduling decision, including its explanations. The summary is
+ * formatted immediately; per-cluster verdicts are formatted only when read. Immutable.
  */
 public final class PlanExplainer {
-    /**
- * The maximum number of chosen clusters in the short list of verdicts.
- */
+    /** The maximum number of chosen clusters in the short list of verdicts. */
     private static final int MAX_LISTED_CHOSEN = 10;
 
     private static final int MAX_LISTED_RUNNERS_UP = 3;
@@ -49,8 +48,8 @@ public final class PlanExplainer {
     }
 
     /**
- * @param violations see {@link Plan#violations}
- */
+     * @param violations see {@link Plan#violations}
+     */
     public Plan plan(long violations) {
         List<ClusterReplicas> clusters = new ArrayList<>();
         for (int c : allocation.chosen()) {
@@ -72,9 +71,7 @@ public final class PlanExplainer {
                 summary(clusters, refusals));
     }
 
-    /**
- * Computes {@link Plan#topVerdicts} on first access.
- */
+    /** Computes {@link Plan#topVerdicts} on first access. */
     private final class LazyTopVerdicts extends AbstractList<PlacementVerdict> {
         private final List<PlacementVerdict> all;
         private @Nullable List<PlacementVerdict> cached;
@@ -104,8 +101,8 @@ public final class PlanExplainer {
     }
 
     /**
- * Returns the chosen clusters with the most replicas, followed by the best unused candidates.
- */
+     * Returns the chosen clusters with the most replicas, followed by the best unused candidates.
+     */
     private List<Integer> topClusters() {
         List<Integer> chosen = new ArrayList<>();
         List<Integer> runnersUp = new ArrayList<>();
@@ -120,9 +117,7 @@ public final class PlanExplainer {
         return chosen;
     }
 
-    /**
- * Inserts a cluster into a bounded list that is sorted by replicas, then by score.
- */
+    /** Inserts a cluster into a bounded list that is sorted by replicas, then by score. */
     private void insertIntoTop(List<Integer> best, int cluster, int limit) {
         int index = best.size();
         while (index > 0 && ranksBefore(cluster, best.get(index - 1))) {
@@ -139,12 +134,15 @@ public final class PlanExplainer {
     private boolean ranksBefore(int cluster, int other) {
         int share = allocation.share(cluster);
         int otherShare = allocation.share(other);
-        return share != otherShare ? share > otherShare : ranking.totalScore(cluster) > ranking.totalScore(other);
+        return share != otherShare
+                ? share > otherShare
+                : ranking.totalScore(cluster) > ranking.totalScore(other);
     }
 
     /**
- * One verdict per cluster, created on access, because few verdicts of a large fleet are ever read.
- */
+     * One verdict per cluster, created on access, because few verdicts of a large fleet are ever
+     * read.
+     */
     private final class LazyVerdicts extends AbstractList<PlacementVerdict> {
         private final double lowestChosenScore =
                 Arrays.stream(allocation.chosen()).mapToDouble(ranking::totalScore).min().orElse(0);
@@ -183,17 +181,15 @@ public final class PlanExplainer {
                 isChosen ? explainChosen(cluster) : explainNotChosen(cluster, lowestChosenScore));
     }
 
-    /**
- * Returns false for an unused cluster that was rejected for a reason other than capacity.
- */
+    /** Returns false for an unused cluster that was rejected for a reason other than capacity. */
     private boolean isCapacityRelevant(int cluster) {
         ClusterFilter refusedBy = ranking.filterResults().rejectedBy(cluster);
-        return refusedBy == null || context.isAssignedTo(cluster) || refusedBy instanceof CapacityFilter;
+        return refusedBy == null
+                || context.isAssignedTo(cluster)
+                || refusedBy instanceof CapacityFilter;
     }
 
-    /**
- * Computes {@link Plan#capacityLimited}.
- */
+    /** Computes {@link Plan#capacityLimited}. */
     private boolean isCapacityConstrained() {
         boolean isDuplicated =
                 context.request().policy().spec().replicas().mode() == ReplicaRule.Mode.Duplicate;
@@ -201,7 +197,8 @@ public final class PlanExplainer {
             boolean awaitsEviction = allocation.share(c) > 0 && !ranking.isCandidate(c);
             boolean isFull = context.fit().maxPods(c) == 0 && isCapacityRelevant(c);
             boolean isOverQuota = ranking.filterResults().rejectedBy(c) instanceof QuotaFilter;
-            if (awaitsEviction || (isDuplicated && allocation.share(c) == 0 && (isFull || isOverQuota))) {
+            if (awaitsEviction
+                    || (isDuplicated && allocation.share(c) == 0 && (isFull || isOverQuota))) {
                 return true;
             }
         }
@@ -214,11 +211,26 @@ public final class PlanExplainer {
             case ALLOW ->
                     replicas == 0
                             ? "propagated here" + describeScore(cluster)
-                            : "gets " + share + " of " + replicas + describeFit(cluster) + describeScore(cluster);
+                            : "gets "
+                                    + share
+                                    + " of "
+                                    + replicas
+                                    + describeFit(cluster)
+                                    + describeScore(cluster);
             case KEEP_ONLY ->
-                    "keeps " + share + " of its " + (context.replicasOn(cluster) + context.refusedOn(cluster)) + " and takes no new replicas: " + explainRejection(cluster);
+                    "keeps "
+                            + share
+                            + " of its "
+                            + (context.replicasOn(cluster) + context.refusedOn(cluster))
+                            + " and takes no new replicas: "
+                            + explainRejection(cluster);
             case EVICT, FORBID ->
-                    "keeps " + share + " of its " + context.replicasOn(cluster) + ", which fit nowhere else, although " + explainRejection(cluster);
+                    "keeps "
+                            + share
+                            + " of its "
+                            + context.replicasOn(cluster)
+                            + ", which fit nowhere else, although "
+                            + explainRejection(cluster);
         };
     }
 
@@ -242,9 +254,7 @@ public final class PlanExplainer {
                         lowestChosenScore);
     }
 
-    /**
- * Describes the limiting quota and how many of the desired replicas it admits.
- */
+    /** Describes the limiting quota and how many of the desired replicas it admits. */
     private String explainQuota() {
         int wanted = allocation.placed() + allocation.withheld() + allocation.blockedByQuota();
         return context.quota().explainLimit(Math.max(replicas, wanted));
@@ -262,7 +272,8 @@ public final class PlanExplainer {
             return "all " + replicas + " replicas are required (allOrNothing)";
         }
         return allocation.unplaced() > 0
-                ? policy.display() + " limits the number of clusters or groups, and others have more capacity"
+                ? policy.display()
+                        + " limits the number of clusters or groups, and others have more capacity"
                 : "not needed";
     }
 
@@ -296,10 +307,13 @@ public final class PlanExplainer {
     private String summary(List<ClusterReplicas> clusters, SortedMap<String, Integer> refusals) {
         StringBuilder text = new StringBuilder();
         if (allocation.withheld() > 0) {
-            text.append("all ").append(replicas).append(" replicas are required (allOrNothing), but only ");
+            text.append("all ")
+                    .append(replicas)
+                    .append(" replicas are required (allOrNothing), but only ");
             text.append(allocation.withheld()).append(" can be placed");
         } else if (clusters.isEmpty()) {
-            text.append(context.clusterCount() == 0 ? "there are no clusters" : explainUnschedulable());
+            text.append(
+                    context.clusterCount() == 0 ? "there are no clusters" : explainUnschedulable());
         } else {
             text.append(describeMode());
             String separator = ": ";
@@ -319,10 +333,7 @@ public final class PlanExplainer {
         }
         String separator = "; refused by ";
         for (var refusal : refusals.entrySet()) {
-            text.append(separator)
-                    .append(refusal.getKey())
-                    .append(": ")
-                    .append(refusal.getValue());
+            text.append(separator).append(refusal.getKey()).append(": ").append(refusal.getValue());
             separator = ", ";
         }
         return text.toString();
@@ -332,7 +343,8 @@ public final class PlanExplainer {
         Set<ClusterFilter> visited = new HashSet<>();
         for (int c = 0; c < context.clusterCount(); c++) {
             ClusterFilter filter = ranking.filterResults().rejectedBy(c);
-            String waitReason = filter != null && visited.add(filter) ? filter.waitReason(context) : "";
+            String waitReason =
+                    filter != null && visited.add(filter) ? filter.waitReason(context) : "";
             if (!waitReason.isEmpty()) {
                 return waitReason;
             }
@@ -341,8 +353,8 @@ public final class PlanExplainer {
     }
 
     /**
- * Counts the rejected clusters by filter name, except clusters that keep the workload anyway.
- */
+     * Counts the rejected clusters by filter name, except clusters that keep the workload anyway.
+     */
     private SortedMap<String, Integer> refusals() {
         TreeMap<String, Integer> refusals = new TreeMap<>();
         ranking.filterResults().addRejectionCounts(refusals);
@@ -373,9 +385,7 @@ public final class PlanExplainer {
                         };
     }
 
-    /**
- * Rounds to one decimal, so that measurement jitter does not change the explanation.
- */
+    /** Rounds to one decimal, so that measurement jitter does not change the explanation. */
     private static double round(double value) {
         return Math.round(value * 10) / 10.0;
     }

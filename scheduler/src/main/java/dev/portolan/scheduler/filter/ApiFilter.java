@@ -5,9 +5,7 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.List;
 
-/**
- * Rejects clusters whose API server does not serve every kind that the workload needs.
- */
+/** Rejects clusters whose API server does not serve every kind that the workload needs. */
 public final class ApiFilter implements ClusterFilter {
     @Override
     public String name() {

@@ -8,7 +8,8 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import java.util.BitSet;
 
 /**
- * Enforces the policy's {@code clusterAffinity}: names, exclusions, labels, provider, region and zone.
+ * Enforces the policy's {@code clusterAffinity}: names, exclusions, labels, provider, region and
+ * zone.
  */
 public final class ClusterAffinityFilter implements ClusterFilter {
     @Override
@@ -19,7 +20,9 @@ public final class ClusterAffinityFilter implements ClusterFilter {
     @Override
     public void apply(SchedulingContext context, FilterResults results) {
         BitSet allowed = context.fleet().allowed(affinity(context));
-        for (int c = allowed.nextClearBit(0); c < context.clusterCount(); c = allowed.nextClearBit(c + 1)) {
+        for (int c = allowed.nextClearBit(0);
+                c < context.clusterCount();
+                c = allowed.nextClearBit(c + 1)) {
             results.reject(c, FilterResult.EVICT);
         }
     }
@@ -36,10 +39,28 @@ public final class ClusterAffinityFilter implements ClusterFilter {
         if (affinity.exclude().contains(member.name())) {
             return policy + " excludes " + member.name();
         }
-        if (!affinity.labelSelector().map(selector -> selector.matches(member.labels())).orElse(true)) {
-            return policy + " requires labels " + affinity.labelSelector().map(LabelSelector::display).orElse("") + ", " + member.name() + " has " + member.labels();
+        if (!affinity.labelSelector()
+                .map(selector -> selector.matches(member.labels()))
+                .orElse(true)) {
+            return policy
+                    + " requires labels "
+                    + affinity.labelSelector().map(LabelSelector::display).orElse("")
+                    + ", "
+                    + member.name()
+                    + " has "
+                    + member.labels();
         }
-        return policy + " requires " + affinity.fieldSelector().map(LabelSelector::display).orElse("") + ", " + member.name() + " is in provider \"" + member.spec().provider() + "\", region \"" + member.spec().region() + "\", zones " + member.spec().zones();
+        return policy
+                + " requires "
+                + affinity.fieldSelector().map(LabelSelector::display).orElse("")
+                + ", "
+                + member.name()
+                + " is in provider \""
+                + member.spec().provider()
+                + "\", region \""
+                + member.spec().region()
+                + "\", zones "
+                + member.spec().zones();
     }
 
     private static ClusterAffinity affinity(SchedulingContext context) {

@@ -3,27 +3,26 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
- * A hard scheduling constraint, like a kube-scheduler filter plugin. Each filter runs once per decision over all clusters, in the profile's order. Implementations are pure.
+ * A hard scheduling constraint, like a kube-scheduler filter plugin. Each filter runs once per
+ * decision over all clusters, in the profile's order. Implementations are pure.
  */
 public interface ClusterFilter {
-    /**
- * Returns the short name under which rejections are reported.
- */
+    /** Returns the short name under which rejections are reported. */
     String name();
 
-    /**
- * Records a result for every cluster that the filter rejects.
- */
+    /** Records a result for every cluster that the filter rejects. */
     void apply(SchedulingContext context, FilterResults results);
 
     /**
- * Explains a rejection to the manifest's author, with the cluster's numbers. Called only for rejected clusters.
- */
+     * Explains a rejection to the manifest's author, with the cluster's numbers. Called only for
+     * rejected clusters.
+     */
     String explainRejection(SchedulingContext context, int cluster);
 
     /**
- * Returns a reason for waiting that is independent of any one cluster, or the empty string. Called only if the workload fits nowhere.
- */
+     * Returns a reason for waiting that is independent of any one cluster, or the empty string.
+     * Called only if the workload fits nowhere.
+     */
     default String waitReason(SchedulingContext context) {
         return "";
     }

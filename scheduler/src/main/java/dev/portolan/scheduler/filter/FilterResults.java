@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The combined filter results of all clusters in one decision. On a cluster that has the workload, the strictest result wins, and the earlier filter on a tie. On other clusters, the first rejection wins. Not thread-safe.
+ * The combined filter results of all clusters in one decision. On a cluster that has the workload,
+ * the strictest result wins, and the earlier filter on a tie. On other clusters, the first
+ * rejection wins. Not thread-safe.
  */
 public final class FilterResults {
     private static final byte NO_FILTER = -1;
@@ -29,9 +31,7 @@ public final class FilterResults {
         Arrays.fill(rejectingFilter, NO_FILTER);
     }
 
-    /**
- * Runs the filters in order. Supports at most 127.
- */
+    /** Runs the filters in order. Supports at most 127. */
     public static FilterResults evaluate(SchedulingContext context, List<ClusterFilter> filters) {
         FilterResults results = new FilterResults(context, filters);
         for (ClusterFilter filter : filters) {
@@ -42,15 +42,14 @@ public final class FilterResults {
     }
 
     /**
- * Returns true if a cluster's result can still change. Expensive filters use this to skip clusters.
- */
+     * Returns true if a cluster's result can still change. Expensive filters use this to skip
+     * clusters.
+     */
     public boolean needsEvaluation(int cluster) {
         return rejectingFilter[cluster] == NO_FILTER || context.isAssignedTo(cluster);
     }
 
-    /**
- * Records a rejection by the filter that is currently running.
- */
+    /** Records a rejection by the filter that is currently running. */
     public void reject(int cluster, FilterResult result) {
         if (result.isStricterThan(strictest[cluster]) && needsEvaluation(cluster)) {
             strictest[cluster] = result;
@@ -62,16 +61,12 @@ public final class FilterResults {
         return strictest[cluster];
     }
 
-    /**
- * Returns the filter that determined a cluster's result, or null if all filters allow it.
- */
+    /** Returns the filter that determined a cluster's result, or null if all filters allow it. */
     public @Nullable ClusterFilter rejectedBy(int cluster) {
         return rejectingFilter[cluster] == NO_FILTER ? null : filters.get(rejectingFilter[cluster]);
     }
 
-    /**
- * Adds the number of rejected clusters to the map, by filter name.
- */
+    /** Adds the number of rejected clusters to the map, by filter name. */
     public void addRejectionCounts(Map<String, Integer> refusals) {
         int[] counts = new int[filters.size()];
         for (byte filter : rejectingFilter) {

@@ -1,14 +1,15 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.policy.LatencyRule;
-import dev.portolan.scheduler.fleet.WeightedLatencies;
 import dev.portolan.scheduler.fleet.SchedulingContext;
+import dev.portolan.scheduler.fleet.WeightedLatencies;
 
 import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Rejects clusters whose mean round-trip time to the clients exceeds the policy's maximum. Clusters with incomplete measurements pass.
+ * Rejects clusters whose mean round-trip time to the clients exceeds the policy's maximum. Clusters
+ * with incomplete measurements pass.
  */
 public final class LatencyFilter implements ClusterFilter {
     @Override
@@ -44,6 +45,8 @@ public final class LatencyFilter implements ClusterFilter {
     }
 
     private static WeightedLatencies clientLatencies(SchedulingContext context) {
-        return context.fleet().roundTripTimes().from(context.request().policy().spec().latency().clients());
+        return context.fleet()
+                .roundTripTimes()
+                .from(context.request().policy().spec().latency().clients());
     }
 }

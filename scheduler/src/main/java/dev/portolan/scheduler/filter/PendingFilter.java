@@ -6,7 +6,9 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import java.util.Optional;
 
 /**
- * Rejects new replicas on clusters where the workload's pods have been pending or refused for too long, regardless of reported capacity. {@link SchedulingContext} releases the stuck replicas for rescheduling.
+ * Rejects new replicas on clusters where the workload's pods have been pending or refused for too
+ * long, regardless of reported capacity. {@link SchedulingContext} releases the stuck replicas for
+ * rescheduling.
  */
 public final class PendingFilter implements ClusterFilter {
     @Override
@@ -28,7 +30,9 @@ public final class PendingFilter implements ClusterFilter {
 
     private static String describe(Placement.ClusterStatus clusterStatus) {
         if (clusterStatus.refusal().isPresent()) {
-            return clusterStatus.cluster() + " refuses its pods: " + clusterStatus.refusal().get().message();
+            return clusterStatus.cluster()
+                    + " refuses its pods: "
+                    + clusterStatus.refusal().get().message();
         }
         return clusterStatus.pending()
                 + " of its pods have been pending on "
@@ -37,10 +41,12 @@ public final class PendingFilter implements ClusterFilter {
                 + clusterStatus.pendingSince().map(Object::toString).orElse("long ago");
     }
 
-    private static Optional<Placement.ClusterStatus> statusOn(SchedulingContext context, int cluster) {
+    private static Optional<Placement.ClusterStatus> statusOn(
+            SchedulingContext context, int cluster) {
         return context.request().current().stream()
                 .flatMap(placement -> placement.status().clusters().stream())
-                .filter(clusterStatus -> clusterStatus.cluster().equals(context.member(cluster).name()))
+                .filter(clusterStatus ->
+                        clusterStatus.cluster().equals(context.member(cluster).name()))
                 .findFirst();
     }
 }

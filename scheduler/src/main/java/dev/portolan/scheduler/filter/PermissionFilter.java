@@ -47,7 +47,9 @@ public final class PermissionFilter implements ClusterFilter {
 
     @Override
     public String waitReason(SchedulingContext context) {
-        return context.request().permission().allowsNoCluster() ? denial(context, "any cluster") : "";
+        return context.request().permission().allowsNoCluster()
+                ? denial(context, "any cluster")
+                : "";
     }
 
     private static String denial(SchedulingContext context, String cluster) {

@@ -6,7 +6,8 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import java.util.stream.Collectors;
 
 /**
- * Rejects new replicas on clusters that an external scheduler plugin has refused. Running replicas stay.
+ * Rejects new replicas on clusters that an external scheduler plugin has refused. Running replicas
+ * stay.
  */
 public final class PluginFilter implements ClusterFilter {
     @Override

@@ -6,7 +6,9 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import java.util.Optional;
 
 /**
- * Restricts a workload with protected volumes to the cluster that has their primary copy, even if that cluster is down: two writers are worse than none. While there is no primary, replicas stay where they are.
+ * Restricts a workload with protected volumes to the cluster that has their primary copy, even if
+ * that cluster is down: two writers are worse than none. While there is no primary, replicas stay
+ * where they are.
  */
 public final class PrimaryVolumeFilter implements ClusterFilter {
     @Override
@@ -28,7 +30,11 @@ public final class PrimaryVolumeFilter implements ClusterFilter {
         }
     }
 
-    private static void rejectAllExcept(int primaryCluster, SchedulingContext context, FilterResults results, FilterResult result) {
+    private static void rejectAllExcept(
+            int primaryCluster,
+            SchedulingContext context,
+            FilterResults results,
+            FilterResult result) {
         for (int c = 0; c < context.clusterCount(); c++) {
             if (c != primaryCluster) {
                 results.reject(c, result);
@@ -40,9 +46,11 @@ public final class PrimaryVolumeFilter implements ClusterFilter {
     public String explainRejection(SchedulingContext context, int cluster) {
         return primary(context)
                 .map(volume ->
-                        "its protected volumes are writable only at their primary on " + volume.cluster())
+                        "its protected volumes are writable only at their primary on "
+                                + volume.cluster())
                 .orElse(
-                        "its protected volumes have no primary; the workload cannot move until one is promoted");
+                        "its protected volumes have no primary; the workload cannot move until one"
+                                + " is promoted");
     }
 
     private static Optional<VolumeLocation> primary(SchedulingContext context) {

@@ -4,7 +4,8 @@ import dev.portolan.scheduler.fleet.QuotaAllowance;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
- * Rejects new replicas on clusters where the namespace's quotas do not admit the minimum share. Assigned replicas stay.
+ * Rejects new replicas on clusters where the namespace's quotas do not admit the minimum share.
+ * Assigned replicas stay.
  */
 public final class QuotaFilter implements ClusterFilter {
     @Override

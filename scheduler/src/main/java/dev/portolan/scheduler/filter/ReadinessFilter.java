@@ -8,7 +8,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Rejects new replicas on clusters that are not ready. Existing replicas stay until the toleration of {@code portolan.dev/unreachable} expires, counted from {@link MemberCluster#lostSince}.
+ * Rejects new replicas on clusters that are not ready. Existing replicas stay until the toleration
+ * of {@code portolan.dev/unreachable} expires, counted from {@link MemberCluster#lostSince}.
  */
 public final class ReadinessFilter implements ClusterFilter {
     @Override
@@ -53,7 +54,9 @@ public final class ReadinessFilter implements ClusterFilter {
     }
 
     private static Optional<Instant> evictionTime(SchedulingContext context, int cluster) {
-        return context.member(cluster).lostSince().flatMap(since -> toleration(context).map(since::plus));
+        return context.member(cluster)
+                .lostSince()
+                .flatMap(since -> toleration(context).map(since::plus));
     }
 
     private static Optional<Duration> toleration(SchedulingContext context) {

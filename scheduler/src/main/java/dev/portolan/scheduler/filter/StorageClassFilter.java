@@ -8,9 +8,11 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import java.util.Optional;
 
 /**
- * Rejects new replicas on clusters that lack a volume's storage class, or the free space for one replica's claim. Existing replicas stay.
- * 
- * <p>The member's storage class map translates the class name; an unmapped name is used as is, and an empty name means the member's default class.
+ * Rejects new replicas on clusters that lack a volume's storage class, or the free space for one
+ * replica's claim. Existing replicas stay.
+ *
+ * <p>The member's storage class map translates the class name; an unmapped name is used as is, and
+ * an empty name means the member's default class.
  */
 public final class StorageClassFilter implements ClusterFilter {
     @Override
@@ -29,11 +31,14 @@ public final class StorageClassFilter implements ClusterFilter {
         }
     }
 
-    private static boolean isOffered(SchedulingContext context, int cluster, VolumeRequirement volume) {
+    private static boolean isOffered(
+            SchedulingContext context, int cluster, VolumeRequirement volume) {
         return findStorageClass(context.member(cluster), volume)
                 .filter(offer ->
                         context.isAssignedTo(cluster)
-                                || context.request().claims().hasVolumesOn(context.member(cluster).name())
+                                || context.request()
+                                        .claims()
+                                        .hasVolumesOn(context.member(cluster).name())
                                 || offer.free().compareTo(volume.size()) >= 0)
                 .isPresent();
     }
@@ -80,7 +85,8 @@ public final class StorageClassFilter implements ClusterFilter {
         return "";
     }
 
-    private static Optional<MemberStorageClass> findStorageClass(MemberCluster member, VolumeRequirement volume) {
+    private static Optional<MemberStorageClass> findStorageClass(
+            MemberCluster member, VolumeRequirement volume) {
         String name =
                 member.spec()
                         .storageClasses()

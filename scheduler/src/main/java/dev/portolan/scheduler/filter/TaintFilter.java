@@ -7,7 +7,9 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import java.util.Optional;
 
 /**
- * Rejects clusters with taints that the policy does not tolerate. Taints set by an operator have no timestamp, so a toleration's time limit is ignored. {@link ReadinessFilter} handles the unreachable taint.
+ * Rejects clusters with taints that the policy does not tolerate. Taints set by an operator have no
+ * timestamp, so a toleration's time limit is ignored. {@link ReadinessFilter} handles the
+ * unreachable taint.
  */
 public final class TaintFilter implements ClusterFilter {
     @Override
@@ -20,7 +22,9 @@ public final class TaintFilter implements ClusterFilter {
         for (int cluster : context.fleet().tainted()) {
             strictestUntolerated(context, cluster)
                     .map(taint ->
-                            taint.effect() == Taint.Effect.NoExecute ? FilterResult.EVICT : FilterResult.KEEP_ONLY)
+                            taint.effect() == Taint.Effect.NoExecute
+                                    ? FilterResult.EVICT
+                                    : FilterResult.KEEP_ONLY)
                     .ifPresent(result -> results.reject(cluster, result));
         }
     }
@@ -38,9 +42,7 @@ public final class TaintFilter implements ClusterFilter {
                 .orElse("");
     }
 
-    /**
- * Returns the strictest untolerated taint, or the first of equally strict ones.
- */
+    /** Returns the strictest untolerated taint, or the first of equally strict ones. */
     private static Optional<Taint> strictestUntolerated(SchedulingContext context, int cluster) {
         PlacementPolicy.Spec policy = context.request().policy().spec();
         Optional<Taint> strictest = Optional.empty();
@@ -50,7 +52,8 @@ public final class TaintFilter implements ClusterFilter {
                             || policy.tolerations().stream()
                                     .anyMatch(toleration -> toleration.tolerates(taint));
             if (!tolerated
-                    && strictest.map(previous -> taint.effect().compareTo(previous.effect()) > 0)
+                    && strictest
+                            .map(previous -> taint.effect().compareTo(previous.effect()) > 0)
                             .orElse(true)) {
                 strictest = Optional.of(taint);
             }

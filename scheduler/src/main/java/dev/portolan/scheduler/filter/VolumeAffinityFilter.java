@@ -15,7 +15,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Keeps a workload with persistent data out of clusters where it would start without that data. Another cluster is allowed only for additional replicas, never as a replacement. This filter reads the results of the others, so it runs last.
+ * Keeps a workload with persistent data out of clusters where it would start without that data.
+ * Another cluster is allowed only for additional replicas, never as a replacement. This filter
+ * reads the results of the others, so it runs last.
  */
 public final class VolumeAffinityFilter implements ClusterFilter {
     @Override

@@ -3,17 +3,21 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.model.placement.RelatedWorkload;
 import dev.portolan.model.policy.WorkloadAffinityTerm;
 import dev.portolan.model.workload.Workload;
-import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.fleet.NeighbourLocations;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * Enforces the required terms of {@code workloadAffinity}: a workload runs only in failure domains where a matching workload has replicas. If there are none, a workload that matches its own term may go anywhere; any other waits, and keeps its running replicas.
- * 
- * <p>Domains that the matching workloads must also leave are ignored, so that they do not wait for each other. This filter therefore runs after the cluster affinity, taint and readiness filters. A workload is never evicted to follow workloads that must themselves follow it.
+ * Enforces the required terms of {@code workloadAffinity}: a workload runs only in failure domains
+ * where a matching workload has replicas. If there are none, a workload that matches its own term
+ * may go anywhere; any other waits, and keeps its running replicas.
+ *
+ * <p>Domains that the matching workloads must also leave are ignored, so that they do not wait for
+ * each other. This filter therefore runs after the cluster affinity, taint and readiness filters. A
+ * workload is never evicted to follow workloads that must themselves follow it.
  */
 public final class WorkloadAffinityFilter implements ClusterFilter {
     @Override
@@ -32,17 +36,22 @@ public final class WorkloadAffinityFilter implements ClusterFilter {
         for (int c = 0; c < context.clusterCount(); c++) {
             boolean keeps = results.get(c).keepsReplicas();
             allowed.set(c, keeps);
-            allowedForOtherPolicies.set(c, keeps || results.rejectedBy(c) instanceof ClusterAffinityFilter);
+            allowedForOtherPolicies.set(
+                    c, keeps || results.rejectedBy(c) instanceof ClusterAffinityFilter);
         }
         terms.forEach(term -> applyTerm(term, context, allowed, allowedForOtherPolicies, results));
     }
 
     /**
- * @param allowed the clusters where workloads of this policy may stay
- * @param allowedForOtherPolicies the clusters where workloads of other policies may stay
- */
+     * @param allowed the clusters where workloads of this policy may stay
+     * @param allowedForOtherPolicies the clusters where workloads of other policies may stay
+     */
     private static void applyTerm(
-            WorkloadAffinityTerm term, SchedulingContext context, BitSet allowed, BitSet allowedForOtherPolicies, FilterResults results) {
+            WorkloadAffinityTerm term,
+            SchedulingContext context,
+            BitSet allowed,
+            BitSet allowedForOtherPolicies,
+            FilterResults results) {
         NeighbourLocations locations = NeighbourLocations.of(context, term);
         int[] domainOf = locations.domainOf();
         BitSet domains = new BitSet();
@@ -50,7 +59,10 @@ public final class WorkloadAffinityFilter implements ClusterFilter {
         IntPredicate isViableForOtherPolicies = domainsOf(allowedForOtherPolicies, domainOf)::get;
         String policy = context.request().policy().display();
         for (RelatedWorkload neighbour : locations.neighbours()) {
-            locations.addDomains(neighbour, neighbour.policy().equals(policy) ? isViable : isViableForOtherPolicies, domains);
+            locations.addDomains(
+                    neighbour,
+                    neighbour.policy().equals(policy) ? isViable : isViableForOtherPolicies,
+                    domains);
         }
         boolean noMatch = domains.isEmpty();
         if (matchesSelf(term, context)) {
@@ -63,10 +75,15 @@ public final class WorkloadAffinityFilter implements ClusterFilter {
                 }
             }
         }
-        boolean allFollowThisWorkload = locations.neighbours().stream().allMatch(RelatedWorkload::requiresColocation);
+        boolean allFollowThisWorkload =
+                locations.neighbours().stream().allMatch(RelatedWorkload::requiresColocation);
         for (int c = 0; c < domainOf.length; c++) {
             if (!domains.get(domainOf[c])) {
-                results.reject(c, noMatch || allFollowThisWorkload ? FilterResult.KEEP_ONLY : FilterResult.EVICT);
+                results.reject(
+                        c,
+                        noMatch || allFollowThisWorkload
+                                ? FilterResult.KEEP_ONLY
+                                : FilterResult.EVICT);
             }
         }
     }
@@ -82,11 +99,15 @@ public final class WorkloadAffinityFilter implements ClusterFilter {
         List<WorkloadAffinityTerm> terms = terms(context);
         WorkloadAffinityTerm unmetTerm =
                 terms.stream()
-                        .filter(term -> NeighbourLocations.of(context, term).describeColocated(cluster).isEmpty())
+                        .filter(term ->
+                                NeighbourLocations.of(context, term)
+                                        .describeColocated(cluster)
+                                        .isEmpty())
                         .findFirst()
                         .orElse(terms.getFirst());
         NeighbourLocations locations = NeighbourLocations.of(context, unmetTerm);
-        return locations.describeFirst()
+        return locations
+                .describeFirst()
                 .map(location ->
                         "no workload with "
                                 + unmetTerm.display()
@@ -103,7 +124,8 @@ public final class WorkloadAffinityFilter implements ClusterFilter {
     public String waitReason(SchedulingContext context) {
         return terms(context).stream()
                 .filter(term ->
-                        !matchesSelf(term, context) && NeighbourLocations.of(context, term).neighbours().isEmpty())
+                        !matchesSelf(term, context)
+                                && NeighbourLocations.of(context, term).neighbours().isEmpty())
                 .findFirst()
                 .map(WorkloadAffinityFilter::describeWait)
                 .orElse("");
@@ -113,9 +135,7 @@ public final class WorkloadAffinityFilter implements ClusterFilter {
         return "waits for a workload with " + term.display() + ", but none is running";
     }
 
-    /**
- * Returns true if the term matches the workload being scheduled.
- */
+    /** Returns true if the term matches the workload being scheduled. */
     private static boolean matchesSelf(WorkloadAffinityTerm term, SchedulingContext context) {
         Workload workload = context.request().workload();
         return term.matches(

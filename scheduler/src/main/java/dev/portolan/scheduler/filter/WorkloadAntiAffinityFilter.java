@@ -2,8 +2,8 @@ package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.placement.RelatedWorkload;
 import dev.portolan.model.policy.WorkloadAffinityTerm;
-import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.fleet.NeighbourLocations;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.BitSet;
 import java.util.List;
@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Enforces required {@code workloadAntiAffinity} in both directions: this workload's terms against others, and their terms against it. If two conflicting workloads already share a failure domain, the one whose policy has the term is evicted.
+ * Enforces required {@code workloadAntiAffinity} in both directions: this workload's terms against
+ * others, and their terms against it. If two conflicting workloads already share a failure domain,
+ * the one whose policy has the term is evicted.
  */
 public final class WorkloadAntiAffinityFilter implements ClusterFilter {
     @Override
@@ -24,11 +26,14 @@ public final class WorkloadAntiAffinityFilter implements ClusterFilter {
         if (context.view().relatedWorkloads().isEmpty()) {
             return;
         }
-        avoided(context).forEach(locations -> rejectDomains(locations, FilterResult.EVICT, results));
-        repelling(context).forEach(locations -> rejectDomains(locations, FilterResult.KEEP_ONLY, results));
+        avoided(context)
+                .forEach(locations -> rejectDomains(locations, FilterResult.EVICT, results));
+        repelling(context)
+                .forEach(locations -> rejectDomains(locations, FilterResult.KEEP_ONLY, results));
     }
 
-    private static void rejectDomains(NeighbourLocations locations, FilterResult result, FilterResults results) {
+    private static void rejectDomains(
+            NeighbourLocations locations, FilterResult result, FilterResults results) {
         BitSet domains = locations.domains();
         int[] domainOf = locations.domainOf();
         for (int c = 0; c < domainOf.length; c++) {
@@ -45,25 +50,28 @@ public final class WorkloadAntiAffinityFilter implements ClusterFilter {
                         .flatMap(locations -> locations.describeColocated(cluster).stream())
                         .findFirst()
                         .map(location ->
-                                location + ", which violates the anti-affinity of " + context.request().policy().display());
+                                location
+                                        + ", which violates the anti-affinity of "
+                                        + context.request().policy().display());
         return avoided.or(() ->
                         repelling(context)
                                 .flatMap(locations ->
                                         locations
                                                 .describeColocated(cluster)
-                                                .map(location -> location + describeReverseRule(locations))
+                                                .map(location ->
+                                                        location + describeReverseRule(locations))
                                                 .stream())
                                 .findFirst())
                 .orElse("");
     }
 
     private static String describeReverseRule(NeighbourLocations locations) {
-        return ", and the anti-affinity of " + locations.neighbours().getFirst().policy() + " excludes this workload";
+        return ", and the anti-affinity of "
+                + locations.neighbours().getFirst().policy()
+                + " excludes this workload";
     }
 
-    /**
- * Returns the locations of the matching workloads for each of this policy's terms.
- */
+    /** Returns the locations of the matching workloads for each of this policy's terms. */
     private static Stream<NeighbourLocations> avoided(SchedulingContext context) {
         List<WorkloadAffinityTerm> terms =
                 context.request().policy().spec().workloadAntiAffinity().required();
@@ -72,13 +80,13 @@ public final class WorkloadAntiAffinityFilter implements ClusterFilter {
                 : terms.stream().map(term -> NeighbourLocations.of(context, term));
     }
 
-    /**
- * Returns the locations of each workload whose anti-affinity matches this one.
- */
+    /** Returns the locations of each workload whose anti-affinity matches this one. */
     private static Stream<NeighbourLocations> repelling(SchedulingContext context) {
         return context.view().relatedWorkloads().stream()
                 .flatMap((RelatedWorkload neighbour) ->
                         neighbour.antiAffinityKeys().stream()
-                                .map(topologyKey -> new NeighbourLocations(context, topologyKey, List.of(neighbour))));
+                                .map(topologyKey ->
+                                        new NeighbourLocations(
+                                                context, topologyKey, List.of(neighbour))));
     }
 }

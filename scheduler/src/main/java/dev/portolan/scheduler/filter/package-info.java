@@ -1,5 +1,6 @@
 /**
- * Hard scheduling constraints. Each filter decides whether a cluster may take or keep a workload, and explains a rejection.
+ * Hard scheduling constraints. Each filter decides whether a cluster may take or keep a workload,
+ * and explains a rejection.
  */
 @NullMarked
 package dev.portolan.scheduler.filter;

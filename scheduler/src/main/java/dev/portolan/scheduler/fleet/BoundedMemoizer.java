@@ -6,6 +6,7 @@ import java.util.function.Function;
 
 /**
  * A bounded cache of a pure function's results. Thread-safe.
+ *
  * @param <K> the argument type, which must have value equality
  */
 final class BoundedMemoizer<K, V> {
@@ -14,8 +15,8 @@ final class BoundedMemoizer<K, V> {
     private final Map<K, V> cache = new ConcurrentHashMap<>();
 
     /**
- * @param maxEntries the size at which the whole cache is cleared
- */
+     * @param maxEntries the size at which the whole cache is cleared
+     */
     BoundedMemoizer(int maxEntries, Function<K, V> function) {
         this.maxEntries = maxEntries;
         this.function = function;

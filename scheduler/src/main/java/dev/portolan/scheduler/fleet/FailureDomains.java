@@ -9,15 +9,18 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Groups clusters into failure domains by region, provider, zone or label. Clusters with overlapping zones are merged transitively (union-find). A cluster without a value for the key forms its own domain.
+ * Groups clusters into failure domains by region, provider, zone or label. Clusters with
+ * overlapping zones are merged transitively (union-find). A cluster without a value for the key
+ * forms its own domain.
  */
 final class FailureDomains {
     private FailureDomains() {}
 
     /**
- * Returns each cluster's domain, identified by the index of the domain's first cluster.
- * @param topologyKey a field or label name, as in {@link SpreadRule}
- */
+     * Returns each cluster's domain, identified by the index of the domain's first cluster.
+     *
+     * @param topologyKey a field or label name, as in {@link SpreadRule}
+     */
     static int[] of(List<MemberCluster> members, String topologyKey) {
         int[] parent = IntStream.range(0, members.size()).toArray();
         Map<String, Integer> firstClusterByDomain = new HashMap<>();

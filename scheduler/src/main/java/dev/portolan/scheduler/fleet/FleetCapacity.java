@@ -13,24 +13,23 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The free resources of a fleet's nodes, in arrays indexed by resource and then by node shape or cluster. A node shape stands for a number of nodes with the same resources.
- * 
- * <p>Amounts are integers below 2^53, so doubles represent them exactly and the divisions can be vectorized. Immutable.
+ * The free resources of a fleet's nodes, in arrays indexed by resource and then by node shape or
+ * cluster. A node shape stands for a number of nodes with the same resources.
+ *
+ * <p>Amounts are integers below 2^53, so doubles represent them exactly and the divisions can be
+ * vectorized. Immutable.
  */
 final class FleetCapacity {
     static final int EPHEMERAL_STORAGE = 2;
     static final int PODS = 3;
 
-    /**
- * The first resource indexes. Extended resources follow in name order.
- */
-    private static final List<String> STANDARD_RESOURCES = List.of("cpu", "memory", "ephemeral-storage", "pods");
+    /** The first resource indexes. Extended resources follow in name order. */
+    private static final List<String> STANDARD_RESOURCES =
+            List.of("cpu", "memory", "ephemeral-storage", "pods");
 
     private final List<String> resources;
 
-    /**
- * The index of each cluster's first node shape, followed by the total number of shapes.
- */
+    /** The index of each cluster's first node shape, followed by the total number of shapes. */
     private final int[] firstShape;
 
     private final int[] nodeCounts;
@@ -102,8 +101,9 @@ final class FleetCapacity {
     }
 
     /**
- * Returns the indexes of the resources that a pod requests, with -1 for a resource that no node has.
- */
+     * Returns the indexes of the resources that a pod requests, with -1 for a resource that no node
+     * has.
+     */
     int[] requestedResources(ResourceVector pod) {
         int[] requested = new int[STANDARD_RESOURCES.size() + pod.extended().size()];
         int count = 0;
@@ -136,32 +136,30 @@ final class FleetCapacity {
         return resources.get(resource);
     }
 
-    /**
- * Returns the total free amount on a cluster's eligible nodes.
- */
+    /** Returns the total free amount on a cluster's eligible nodes. */
     double free(int resource, int cluster) {
         return free[resource][cluster];
     }
 
-    /**
- * Returns the total allocatable amount on a cluster's eligible nodes.
- */
+    /** Returns the total allocatable amount on a cluster's eligible nodes. */
     double allocatable(int resource, int cluster) {
         return allocatable[resource][cluster];
     }
 
     /**
- * Returns the amount available to Portolan: allocatable minus the usage of pods that it did not place.
- */
+     * Returns the amount available to Portolan: allocatable minus the usage of pods that it did not
+     * place.
+     */
     double offered(int resource, int cluster) {
         return offered[resource][cluster];
     }
 
     /**
- * Returns the number of pods that fit in each cluster, counted node by node.
- * @param requested at least one resource index, none of them -1
- * @param amounts the pod's request for each of these resources
- */
+     * Returns the number of pods that fit in each cluster, counted node by node.
+     *
+     * @param requested at least one resource index, none of them -1
+     * @param amounts the pod's request for each of these resources
+     */
     long[] podsFittingOnNodes(int[] requested, double[] amounts) {
         double[] podsPerNode = new double[nodeCounts.length];
         double[] firstFree = freePerNode[requested[0]];
@@ -187,9 +185,12 @@ final class FleetCapacity {
     }
 
     /**
- * Estimates how many fewer pods fit on a cluster's nodes once other workloads' pending pods arrive. Only their total size is known. The estimate is optimistic: it assumes that they first fill the gaps that this pod cannot use.
- * @param requested see {@link #podsFittingOnNodes}
- */
+     * Estimates how many fewer pods fit on a cluster's nodes once other workloads' pending pods
+     * arrive. Only their total size is known. The estimate is optimistic: it assumes that they
+     * first fill the gaps that this pod cannot use.
+     *
+     * @param requested see {@link #podsFittingOnNodes}
+     */
     long podsDisplacedBy(ResourceVector pending, int cluster, int[] requested, double[] amounts) {
         double pods = pending.pods();
         double cpu = pending.cpu().value() / pods;
@@ -198,7 +199,8 @@ final class FleetCapacity {
         for (int s = firstShape[cluster]; s < firstShape[cluster + 1]; s++) {
             double ownPodsPerNode = Double.POSITIVE_INFINITY;
             for (int i = 0; i < requested.length; i++) {
-                ownPodsPerNode = Math.min(ownPodsPerNode, freePerNode[requested[i]][s] / amounts[i]);
+                ownPodsPerNode =
+                        Math.min(ownPodsPerNode, freePerNode[requested[i]][s] / amounts[i]);
             }
             ownPodsPerNode = Math.floor(Math.max(0, ownPodsPerNode));
             if (ownPodsPerNode > 1) {

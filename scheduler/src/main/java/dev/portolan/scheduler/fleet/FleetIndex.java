@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Precomputed, workload-independent data about all member clusters, shared by many scheduling decisions. A cluster is identified by its index in name order.
- * 
+ * Precomputed, workload-independent data about all member clusters, shared by many scheduling
+ * decisions. A cluster is identified by its index in name order.
+ *
  * <p>The cost of building it grows with the node shapes and latency samples. Thread-safe.
  */
 public final class FleetIndex {
@@ -32,15 +33,18 @@ public final class FleetIndex {
     private final List<Integer> notReady;
     private final List<Integer> tainted;
     private final Map<Set<String>, BitSet> byApis = new HashMap<>();
-    private final BoundedMemoizer<ClusterAffinity, BitSet> allowed = new BoundedMemoizer<>(MAX_CACHE_ENTRIES, this::computeAllowed);
+    private final BoundedMemoizer<ClusterAffinity, BitSet> allowed =
+            new BoundedMemoizer<>(MAX_CACHE_ENTRIES, this::computeAllowed);
     private final BoundedMemoizer<String, int[]> domains;
 
     /**
- * @param members sorted by name
- */
+     * @param members sorted by name
+     */
     public FleetIndex(List<MemberCluster> members) {
         this.members = members;
-        this.domains = new BoundedMemoizer<>(MAX_CACHE_ENTRIES, topologyKey -> FailureDomains.of(members, topologyKey));
+        this.domains =
+                new BoundedMemoizer<>(
+                        MAX_CACHE_ENTRIES, topologyKey -> FailureDomains.of(members, topologyKey));
         for (int c = 0; c < members.size(); c++) {
             MemberCluster member = members.get(c);
             indexByName.put(member.name(), c);
@@ -52,7 +56,8 @@ public final class FleetIndex {
                         member.spec().taints().stream()
                                 .anyMatch(taint -> !taint.key().equals(Taint.UNREACHABLE)));
         this.capacities =
-                new BoundedMemoizer<>(CACHED_CAPACITIES, constraints -> new FleetCapacity(members, constraints));
+                new BoundedMemoizer<>(
+                        CACHED_CAPACITIES, constraints -> new FleetCapacity(members, constraints));
         this.roundTripTimes = new RoundTripTimes(members, indexByName);
     }
 
@@ -68,8 +73,9 @@ public final class FleetIndex {
     }
 
     /**
- * Returns true if the index was built from this list instance. Comparing contents would be too slow.
- */
+     * Returns true if the index was built from this list instance. Comparing contents would be too
+     * slow.
+     */
     @SuppressWarnings("ReferenceEquality")
     public boolean isBuiltFrom(List<MemberCluster> memberList) {
         return members == memberList;
@@ -79,9 +85,7 @@ public final class FleetIndex {
         return members.get(cluster);
     }
 
-    /**
- * Returns a cluster's index, or -1 if it is not a member.
- */
+    /** Returns a cluster's index, or -1 if it is not a member. */
     public int indexOf(ClusterName name) {
         return indexByName.getOrDefault(name, -1);
     }
@@ -102,16 +106,12 @@ public final class FleetIndex {
         return notReady;
     }
 
-    /**
- * Returns the clusters with a taint other than the unreachable taint.
- */
+    /** Returns the clusters with a taint other than the unreachable taint. */
     public List<Integer> tainted() {
         return tainted;
     }
 
-    /**
- * Returns the clusters that do not serve all of these kinds.
- */
+    /** Returns the clusters that do not serve all of these kinds. */
     public BitSet lackingApis(Set<String> apis) {
         BitSet lacking = new BitSet();
         byApis.forEach((served, clusters) -> {
@@ -122,17 +122,17 @@ public final class FleetIndex {
         return lacking;
     }
 
-    /**
- * Returns the clusters that match an affinity. The result is cached; do not modify it.
- */
+    /** Returns the clusters that match an affinity. The result is cached; do not modify it. */
     public BitSet allowed(ClusterAffinity affinity) {
         return allowed.get(affinity);
     }
 
     /**
- * Returns each cluster's failure domain, identified by the index of the domain's first cluster. The result is cached; do not modify it.
- * @param topologyKey a field or label name, as in a spread rule
- */
+     * Returns each cluster's failure domain, identified by the index of the domain's first cluster.
+     * The result is cached; do not modify it.
+     *
+     * @param topologyKey a field or label name, as in a spread rule
+     */
     public int[] domains(String topologyKey) {
         return domains.get(topologyKey);
     }

@@ -14,15 +14,16 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * The failure domains occupied by neighbours: other workloads that affinity or anti-affinity relates to the one being scheduled.
+ * The failure domains occupied by neighbours: other workloads that affinity or anti-affinity
+ * relates to the one being scheduled.
+ *
  * @param topologyKey the field or label that defines a domain, as in {@link SpreadRule}
  */
-public record NeighbourLocations(SchedulingContext context, String topologyKey, List<RelatedWorkload> neighbours) {
+public record NeighbourLocations(
+        SchedulingContext context, String topologyKey, List<RelatedWorkload> neighbours) {
     private static final int MAX_LISTED_CLUSTERS = 3;
 
-    /**
- * Returns the locations of the workloads that match a term.
- */
+    /** Returns the locations of the workloads that match a term. */
     public static NeighbourLocations of(SchedulingContext context, WorkloadAffinityTerm term) {
         Namespace namespace = context.request().workload().ref().namespace();
         return new NeighbourLocations(
@@ -30,29 +31,24 @@ public record NeighbourLocations(SchedulingContext context, String topologyKey, 
                 term.topologyKey(),
                 context.view().relatedWorkloads().stream()
                         .filter(other ->
-                                term.matches(namespace, other.workload().namespace(), other.labels()))
+                                term.matches(
+                                        namespace, other.workload().namespace(), other.labels()))
                         .toList());
     }
 
-    /**
- * Returns the domain of each cluster.
- */
+    /** Returns the domain of each cluster. */
     public int[] domainOf() {
         return context.fleet().domains(topologyKey);
     }
 
-    /**
- * Returns the domains that contain any of the neighbours.
- */
+    /** Returns the domains that contain any of the neighbours. */
     public BitSet domains() {
         BitSet domains = new BitSet();
         neighbours.forEach(relatedWorkload -> addDomains(relatedWorkload, domain -> true, domains));
         return domains;
     }
 
-    /**
- * Adds a neighbour's domains to the set if the predicate accepts them.
- */
+    /** Adds a neighbour's domains to the set if the predicate accepts them. */
     public void addDomains(RelatedWorkload relatedWorkload, IntPredicate include, BitSet domains) {
         int[] domainOf = domainOf();
         for (ClusterName name : relatedWorkload.clusters()) {
@@ -63,34 +59,34 @@ public record NeighbourLocations(SchedulingContext context, String topologyKey, 
         }
     }
 
-    /**
- * Describes a neighbour in the same domain as the cluster, if there is one.
- */
+    /** Describes a neighbour in the same domain as the cluster, if there is one. */
     public Optional<String> describeColocated(int cluster) {
         int[] domainOf = domainOf();
         for (RelatedWorkload relatedWorkload : neighbours) {
             for (ClusterName name : relatedWorkload.clusters()) {
                 int other = context.fleet().indexOf(name);
                 if (other >= 0 && domainOf[other] == domainOf[cluster]) {
-                    String description = displayName(relatedWorkload.workload()) + " runs on " + name;
-                    return Optional.of(other == cluster ? description : description + ", " + describeDomain(cluster));
+                    String description =
+                            displayName(relatedWorkload.workload()) + " runs on " + name;
+                    return Optional.of(
+                            other == cluster
+                                    ? description
+                                    : description + ", " + describeDomain(cluster));
                 }
             }
         }
         return Optional.empty();
     }
 
-    /**
- * Returns a phrase such as {@code on fra} or {@code in the same region as fra}.
- */
+    /** Returns a phrase such as {@code on fra} or {@code in the same region as fra}. */
     public String describeDomain(int cluster) {
         ClusterName name = context.member(cluster).name();
-        return topologyKey.equals(SpreadRule.CLUSTER) ? "on " + name : "in the same " + topologyKey + " as " + name;
+        return topologyKey.equals(SpreadRule.CLUSTER)
+                ? "on " + name
+                : "in the same " + topologyKey + " as " + name;
     }
 
-    /**
- * Describes the first neighbour and its clusters, if there is one.
- */
+    /** Describes the first neighbour and its clusters, if there is one. */
     public Optional<String> describeFirst() {
         return neighbours.stream()
                 .findFirst()
@@ -102,7 +98,10 @@ public record NeighbourLocations(SchedulingContext context, String topologyKey, 
                                         .map(ClusterName::value)
                                         .collect(Collectors.joining(", "))
                                 + (relatedWorkload.clusters().size() > MAX_LISTED_CLUSTERS
-                                        ? " and " + (relatedWorkload.clusters().size() - MAX_LISTED_CLUSTERS) + " more"
+                                        ? " and "
+                                                + (relatedWorkload.clusters().size()
+                                                        - MAX_LISTED_CLUSTERS)
+                                                + " more"
                                         : ""));
     }
 

@@ -10,7 +10,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * The number of a workload's replicas that its namespace's quotas admit. Assigned replicas stay admitted even if a quota is lowered. Immutable.
+ * The number of a workload's replicas that its namespace's quotas admit. Assigned replicas stay
+ * admitted even if a quota is lowered. Immutable.
  */
 public final class QuotaAllowance {
     private final ResourceVector pod;
@@ -18,22 +19,21 @@ public final class QuotaAllowance {
     private final int maxTotal;
     private final @Nullable QuotaLimit tightest;
 
-    /**
- * Empty if no quota has per-cluster limits.
- */
+    /** Empty if no quota has per-cluster limits. */
     private final int[] maxByCluster;
 
     private final @Nullable QuotaLimit[] tightestByCluster;
 
     /**
- * @param current the assigned replicas by cluster
- */
+     * @param current the assigned replicas by cluster
+     */
     QuotaAllowance(FleetIndex fleet, PlacementRequest request, int[] current) {
         this.pod = request.workload().request();
         this.current = current;
         boolean hasReplicas = request.workload().replicas() > 0;
         boolean hasClusterLimits =
-                hasReplicas && request.quotas().stream().anyMatch(limit -> limit.cluster().isPresent());
+                hasReplicas
+                        && request.quotas().stream().anyMatch(limit -> limit.cluster().isPresent());
         this.maxByCluster = new int[hasClusterLimits ? fleet.size() : 0];
         this.tightestByCluster = new @Nullable QuotaLimit[maxByCluster.length];
         Arrays.fill(maxByCluster, Integer.MAX_VALUE);
@@ -58,38 +58,35 @@ public final class QuotaAllowance {
         return IntStream.of(replicas).asLongStream().sum();
     }
 
-    /**
- * Returns true if no quota limits this workload.
- */
+    /** Returns true if no quota limits this workload. */
     public boolean isUnlimited() {
         return maxTotal == Integer.MAX_VALUE && maxByCluster.length == 0;
     }
 
-    /**
- * Returns the maximum replicas over all clusters.
- */
+    /** Returns the maximum replicas over all clusters. */
     public int maxTotal() {
         return maxTotal;
     }
 
-    /**
- * Returns the maximum replicas on one cluster.
- */
+    /** Returns the maximum replicas on one cluster. */
     public int maxOn(int cluster) {
-        return maxByCluster.length == 0 ? Integer.MAX_VALUE : Math.max(maxByCluster[cluster], current[cluster]);
+        return maxByCluster.length == 0
+                ? Integer.MAX_VALUE
+                : Math.max(maxByCluster[cluster], current[cluster]);
     }
 
     /**
- * Describes the tightest federation-wide quota: its usage, the request, and the replicas that fit.
- * @param desired the replicas that would be placed without the quota; more than {@link #maxTotal}
- */
+     * Describes the tightest federation-wide quota: its usage, the request, and the replicas that
+     * fit.
+     *
+     * @param desired the replicas that would be placed without the quota; more than {@link
+     *     #maxTotal}
+     */
     public String explainLimit(int desired) {
         return tightest == null ? "" : describe(tightest, desired, maxTotal);
     }
 
-    /**
- * Describes the quota that limits a cluster, whether per-cluster or federation-wide.
- */
+    /** Describes the quota that limits a cluster, whether per-cluster or federation-wide. */
     public String explainLimitOn(int cluster, int desired) {
         @Nullable QuotaLimit limit = maxByCluster.length == 0 ? null : tightestByCluster[cluster];
         return limit == null || maxOn(cluster) > maxTotal

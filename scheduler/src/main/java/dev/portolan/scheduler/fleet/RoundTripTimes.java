@@ -11,14 +11,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The measured round-trip times between clusters, in milliseconds. The matrix may be asymmetric and incomplete: a missing value falls back to the opposite direction, then to NaN. Thread-safe.
+ * The measured round-trip times between clusters, in milliseconds. The matrix may be asymmetric and
+ * incomplete: a missing value falls back to the opposite direction, then to NaN. Thread-safe.
  */
 public final class RoundTripTimes {
     private static final int MAX_CACHE_ENTRIES = 256;
 
-    /**
- * One cluster's measurements, sorted by the index of the target.
- */
+    /** One cluster's measurements, sorted by the index of the target. */
     private static final class Row {
         private final int[] targets;
         private final double[] millis;
@@ -45,8 +44,10 @@ public final class RoundTripTimes {
     private final List<MemberCluster> members;
     private final Map<ClusterName, Integer> indexByName;
     private final Row[] rows;
-    private final BoundedMemoizer<Integer, double[]> from = new BoundedMemoizer<>(MAX_CACHE_ENTRIES, this::computeFrom);
-    private final BoundedMemoizer<Integer, double[]> to = new BoundedMemoizer<>(MAX_CACHE_ENTRIES, this::computeTo);
+    private final BoundedMemoizer<Integer, double[]> from =
+            new BoundedMemoizer<>(MAX_CACHE_ENTRIES, this::computeFrom);
+    private final BoundedMemoizer<Integer, double[]> to =
+            new BoundedMemoizer<>(MAX_CACHE_ENTRIES, this::computeTo);
     private final BoundedMemoizer<LatencyRule.Client, double[]> byClient =
             new BoundedMemoizer<>(MAX_CACHE_ENTRIES, this::computeFrom);
     private final BoundedMemoizer<List<LatencyRule.Client>, WeightedLatencies> byClientList =
@@ -61,23 +62,20 @@ public final class RoundTripTimes {
         }
     }
 
-    /**
- * Returns the times from one cluster to all. The result is cached; do not modify it.
- */
+    /** Returns the times from one cluster to all. The result is cached; do not modify it. */
     public double[] from(int cluster) {
         return from.get(cluster);
     }
 
-    /**
- * Returns the times from all clusters to one. The result is cached; do not modify it.
- */
+    /** Returns the times from all clusters to one. The result is cached; do not modify it. */
     public double[] to(int cluster) {
         return to.get(cluster);
     }
 
     /**
- * Returns the mean time from the clients to each cluster, weighted by their shares. A client region is represented by its nearest member.
- */
+     * Returns the mean time from the clients to each cluster, weighted by their shares. A client
+     * region is represented by its nearest member.
+     */
     public WeightedLatencies from(List<LatencyRule.Client> sources) {
         return byClientList.get(sources);
     }
@@ -119,9 +117,7 @@ public final class RoundTripTimes {
         return nearest;
     }
 
-    /**
- * Stores the element-wise minimum in {@code nearest}, treating NaN as infinite.
- */
+    /** Stores the element-wise minimum in {@code nearest}, treating NaN as infinite. */
     public static void mergeMinimum(double[] nearest, double[] other) {
         for (int c = 0; c < nearest.length; c++) {
             if (Double.isNaN(nearest[c]) || other[c] < nearest[c]) {

@@ -14,7 +14,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The inputs of one scheduling decision: the workload, its current assignment, the fleet and the time. Filters and scorers read it, and identify clusters by fleet index. Immutable.
+ * The inputs of one scheduling decision: the workload, its current assignment, the fleet and the
+ * time. Filters and scorers read it, and identify clusters by fleet index. Immutable.
  */
 public final class SchedulingContext {
     private static final int NOT_ASSIGNED = -1;
@@ -30,18 +31,22 @@ public final class SchedulingContext {
     private final QuotaAllowance quota;
 
     /**
- * @param fleet the index of the view's members
- */
-    public SchedulingContext(FleetIndex fleet, FleetView view, PlacementRequest request, Instant now) {
+     * @param fleet the index of the view's members
+     */
+    public SchedulingContext(
+            FleetIndex fleet, FleetView view, PlacementRequest request, Instant now) {
         this.fleet = fleet;
         this.view = view;
         this.request = request;
         this.now = now;
         this.replicas = new int[fleet.size()];
         Arrays.fill(replicas, NOT_ASSIGNED);
-        request.current().ifPresent(placement -> placement.spec().clusters().forEach(this::recordAssignment));
         request.current()
-                .ifPresent(placement -> placement.status().clusters().forEach(this::releaseStuckReplicas));
+                .ifPresent(
+                        placement -> placement.spec().clusters().forEach(this::recordAssignment));
+        request.current()
+                .ifPresent(placement ->
+                        placement.status().clusters().forEach(this::releaseStuckReplicas));
         this.fit = new WorkloadFit(fleet, view.reservedCapacity(), request);
         this.quota = new QuotaAllowance(fleet, request, currentReplicas());
     }
@@ -54,32 +59,39 @@ public final class SchedulingContext {
     }
 
     /**
- * Unassigns replicas that have been pending or refused for too long, so that they are scheduled again.
- */
+     * Unassigns replicas that have been pending or refused for too long, so that they are scheduled
+     * again.
+     */
     private void releaseStuckReplicas(Placement.ClusterStatus clusterStatus) {
         int cluster = fleet.indexOf(clusterStatus.cluster());
         if (cluster < 0) {
             return;
         }
         if (replicas[cluster] > 0
-                && clusterStatus.pendingDeadline().filter(until -> !until.isAfter(now)).isPresent()) {
+                && clusterStatus
+                        .pendingDeadline()
+                        .filter(until -> !until.isAfter(now))
+                        .isPresent()) {
             if (!isStartedBatch(clusterStatus)) {
                 // The report may still count pending pods that an earlier decision has moved.
                 replicas[cluster] =
                         Math.min(
                                 replicas[cluster],
-                                Math.max(clusterStatus.ready(), replicas[cluster] - clusterStatus.pending()));
+                                Math.max(
+                                        clusterStatus.ready(),
+                                        replicas[cluster] - clusterStatus.pending()));
             }
             stuck.set(cluster);
         }
-        clusterStatus.refusal()
+        clusterStatus
+                .refusal()
                 .filter(refusal -> !refusal.movesAt().isAfter(now))
                 .ifPresent(refusal -> capAtAccepted(cluster, refusal.accepted()));
     }
 
     /**
- * A Job moves only as a unit, so one running or succeeded pod keeps its whole share in place.
- */
+     * A Job moves only as a unit, so one running or succeeded pod keeps its whole share in place.
+     */
     private boolean isStartedBatch(Placement.ClusterStatus clusterStatus) {
         return request.workload().ref().isBatch()
                 && (clusterStatus.ready() > 0 || clusterStatus.observed().pods() > 0);
@@ -92,15 +104,14 @@ public final class SchedulingContext {
     }
 
     /**
- * Returns the assigned replicas that a cluster refuses to create. {@link #replicasOn} excludes them.
- */
+     * Returns the assigned replicas that a cluster refuses to create. {@link #replicasOn} excludes
+     * them.
+     */
     public int refusedOn(int cluster) {
         return refused.getOrDefault(cluster, 0);
     }
 
-    /**
- * Returns the clusters where replicas have been pending or refused for too long.
- */
+    /** Returns the clusters where replicas have been pending or refused for too long. */
     public int[] stuckClusters() {
         return stuck.stream().toArray();
     }
@@ -141,16 +152,12 @@ public final class SchedulingContext {
         return fleet.member(cluster);
     }
 
-    /**
- * Returns true if the workload is assigned to the cluster, possibly with zero replicas.
- */
+    /** Returns true if the workload is assigned to the cluster, possibly with zero replicas. */
     public boolean isAssignedTo(int cluster) {
         return replicas[cluster] != NOT_ASSIGNED;
     }
 
-    /**
- * Returns true if the workload is assigned to at least one cluster.
- */
+    /** Returns true if the workload is assigned to at least one cluster. */
     public boolean isPlaced() {
         return request.current()
                 .filter(placement -> !placement.spec().clusters().isEmpty())
@@ -158,8 +165,9 @@ public final class SchedulingContext {
     }
 
     /**
- * Returns the minimum replicas that a new cluster must take: all of them for a Job in Divide mode, which cannot be split, and otherwise one.
- */
+     * Returns the minimum replicas that a new cluster must take: all of them for a Job in Divide
+     * mode, which cannot be split, and otherwise one.
+     */
     public int minimumShare() {
         return request.workload().ref().isBatch()
                         && request.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide
@@ -167,9 +175,7 @@ public final class SchedulingContext {
                 : 1;
     }
 
-    /**
- * Returns the replicas currently assigned to a cluster, except stuck ones.
- */
+    /** Returns the replicas currently assigned to a cluster, except stuck ones. */
     public int replicasOn(int cluster) {
         return Math.max(0, replicas[cluster]);
     }

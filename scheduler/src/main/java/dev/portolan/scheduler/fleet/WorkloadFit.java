@@ -2,9 +2,9 @@ package dev.portolan.scheduler.fleet;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.NodeShape;
-import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.quantity.ResourceVector;
 
 import java.util.Arrays;
@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The number of one workload's pods that fit on each cluster. Pods are counted node by node, which accounts for fragmentation, and capped by the cluster's free total after other workloads' reservations. The workload's own usage counts as free, because its pods may stay. Immutable.
+ * The number of one workload's pods that fit on each cluster. Pods are counted node by node, which
+ * accounts for fragmentation, and capped by the cluster's free total after other workloads'
+ * reservations. The workload's own usage counts as free, because its pods may stay. Immutable.
  */
 public final class WorkloadFit {
     private final FleetIndex fleet;
@@ -24,24 +26,20 @@ public final class WorkloadFit {
     private final int[] requested;
     private final double[] amounts;
 
-    /**
- * The total amount available to this workload, by requested resource and cluster.
- */
+    /** The total amount available to this workload, by requested resource and cluster. */
     private final double[][] available;
 
     private final int[] maxPods;
     private final Map<Integer, OwnResources> ownResources = new HashMap<>();
 
-    /**
- * The workload's reservation and observed usage on one cluster.
- */
+    /** The workload's reservation and observed usage on one cluster. */
     private record OwnResources(ResourceVector reserved, ResourceVector used) {
         static final OwnResources NONE = new OwnResources(ResourceVector.ZERO, ResourceVector.ZERO);
     }
 
     /**
- * @param claims the reservations on each cluster, including this workload's
- */
+     * @param claims the reservations on each cluster, including this workload's
+     */
     WorkloadFit(FleetIndex fleet, List<ReservedCapacity> claims, PlacementRequest request) {
         this.fleet = fleet;
         this.capacity = fleet.capacity(request.workload().nodeConstraints());
@@ -52,7 +50,8 @@ public final class WorkloadFit {
         this.available = new double[requested.length][fleet.size()];
         this.maxPods = new int[fleet.size()];
         request.current().ifPresent(this::addPlacement);
-        request.freedByPreemption().forEach((cluster, yielded) -> addOwn(cluster, yielded, yielded));
+        request.freedByPreemption()
+                .forEach((cluster, yielded) -> addOwn(cluster, yielded, yielded));
         ownResources.remove(-1);
         if (Arrays.stream(requested).anyMatch(resource -> resource < 0)) {
             return;
@@ -76,7 +75,9 @@ public final class WorkloadFit {
             // Preempted pods may still run, but their capacity no longer belongs to this workload.
             ResourceVector used =
                     wasPreempted
-                            ? clusterStatus.observed().min(placement.spec().reservedOn(clusterStatus.cluster()))
+                            ? clusterStatus
+                                    .observed()
+                                    .min(placement.spec().reservedOn(clusterStatus.cluster()))
                             : clusterStatus.observed();
             addOwn(clusterStatus.cluster(), ResourceVector.ZERO, used);
         }
@@ -97,7 +98,8 @@ public final class WorkloadFit {
             ReservedCapacity reservedCapacity = claims.get(c);
             free[c] =
                     Math.min(
-                            capacity.free(resource, c) - capacity.amount(reservedCapacity.pending(), resource),
+                            capacity.free(resource, c)
+                                    - capacity.amount(reservedCapacity.pending(), resource),
                             capacity.offered(resource, c)
                                     - capacity.amount(reservedCapacity.total(), resource));
         }
@@ -129,10 +131,14 @@ public final class WorkloadFit {
     }
 
     /**
- * Returns the pod's size relative to the mean placed pod, averaged over the scored resources. Returns 1 if no pod is placed.
- */
+     * Returns the pod's size relative to the mean placed pod, averaged over the scored resources.
+     * Returns 1 if no pod is placed.
+     */
     public double relativePodSize() {
-        double pods = claims.stream().mapToDouble(reservedCapacity -> reservedCapacity.total().pods()).sum();
+        double pods =
+                claims.stream()
+                        .mapToDouble(reservedCapacity -> reservedCapacity.total().pods())
+                        .sum();
         double ratios = 0;
         int counted = 0;
         for (int i = 0; i < requested.length && pods > 0; i++) {
@@ -150,27 +156,29 @@ public final class WorkloadFit {
         return counted == 0 ? 1 : ratios / counted;
     }
 
-    /**
- * Returns the resources that other workloads have reserved on a cluster but do not use yet.
- */
+    /** Returns the resources that other workloads have reserved on a cluster but do not use yet. */
     private ResourceVector pendingOfOthers(int cluster) {
         ResourceVector pending = claims.get(cluster).pending();
         OwnResources ownOnCluster = ownResources.get(cluster);
         return ownOnCluster == null
                 ? pending
-                : excludingOwn(pending, ownOnCluster.reserved().minus(ownOnCluster.used()).max(ResourceVector.ZERO));
+                : excludingOwn(
+                        pending,
+                        ownOnCluster
+                                .reserved()
+                                .minus(ownOnCluster.used())
+                                .max(ResourceVector.ZERO));
     }
 
     /**
- * Returns the number of pods that fit, or {@link Integer#MAX_VALUE} if the pod requests nothing.
- */
+     * Returns the number of pods that fit, or {@link Integer#MAX_VALUE} if the pod requests
+     * nothing.
+     */
     public int maxPods(int cluster) {
         return maxPods[cluster];
     }
 
-    /**
- * Returns the total resources available to the workload, including its own usage.
- */
+    /** Returns the total resources available to the workload, including its own usage. */
     public ResourceVector free(int cluster) {
         var status = fleet.member(cluster).status();
         ReservedCapacity reservedCapacity = claims.get(cluster);
@@ -182,11 +190,17 @@ public final class WorkloadFit {
         ResourceVector pending =
                 excludingOwn(
                         reservedCapacity.pending(),
-                        ownOnCluster.reserved().minus(ownOnCluster.used()).max(ResourceVector.ZERO));
+                        ownOnCluster
+                                .reserved()
+                                .minus(ownOnCluster.used())
+                                .max(ResourceVector.ZERO));
         ResourceVector committable =
                 status.allocatable()
                         .minus(status.foreign())
-                        .minus(excludingOwn(reservedCapacity.total(), ownOnCluster.reserved().max(ownOnCluster.used())));
+                        .minus(
+                                excludingOwn(
+                                        reservedCapacity.total(),
+                                        ownOnCluster.reserved().max(ownOnCluster.used())));
         // Node and pod reports are taken at different times, so cap the result at the total that
         // the commit will check.
         return onNodes.minus(pending.max(onNodes.minus(committable)));
@@ -197,8 +211,9 @@ public final class WorkloadFit {
     }
 
     /**
- * Returns the requested resource with the lowest free percentage after placing the given number of pods.
- */
+     * Returns the requested resource with the lowest free percentage after placing the given number
+     * of pods.
+     */
     public ScarcestResource scarcestAfter(int cluster, int pods) {
         String scarcest = "cpu";
         double minPercent = 100;
@@ -214,9 +229,7 @@ public final class WorkloadFit {
         return new ScarcestResource(scarcest, minPercent);
     }
 
-    /**
- * Returns only the percentage of {@link #scarcestAfter}, without allocating.
- */
+    /** Returns only the percentage of {@link #scarcestAfter}, without allocating. */
     public double freePercentAfter(int cluster, int pods) {
         double minPercent = 100;
         for (int i = 0; i < requested.length; i++) {
@@ -227,14 +240,13 @@ public final class WorkloadFit {
         return minPercent;
     }
 
-    /**
- * A resource and the free percentage of its allocatable amount.
- */
+    /** A resource and the free percentage of its allocatable amount. */
     public record ScarcestResource(String resource, double percent) {}
 
     /**
- * Returns true if a resource indicates utilization. Ephemeral storage and pod count are only limits. A resource that no node offers any longer is skipped too.
- */
+     * Returns true if a resource indicates utilization. Ephemeral storage and pod count are only
+     * limits. A resource that no node offers any longer is skipped too.
+     */
     private boolean isScored(int requestIndex) {
         return requested[requestIndex] >= 0
                 && requested[requestIndex] != FleetCapacity.EPHEMERAL_STORAGE
@@ -247,9 +259,7 @@ public final class WorkloadFit {
         return allocatable <= 0 ? 0 : Math.clamp(100 * remaining / allocatable, 0, 100);
     }
 
-    /**
- * Explains why no pod fits, with the resource and the amounts.
- */
+    /** Explains why no pod fits, with the resource and the amounts. */
     public String explainShortage(int cluster) {
         int eligible = nodeCount(eligibleShapes(cluster));
         int all = nodeCount(fleet.member(cluster).status().nodeShapes());
@@ -279,7 +289,13 @@ public final class WorkloadFit {
         ResourceVector total = free(cluster);
         String scarce = pod.firstInsufficientResource(total);
         if (!scarce.isEmpty()) {
-            return "needs " + formatAmount(pod, scarce) + ", " + name + " has " + formatAmount(total, scarce) + " free after reservations";
+            return "needs "
+                    + formatAmount(pod, scarce)
+                    + ", "
+                    + name
+                    + " has "
+                    + formatAmount(total, scarce)
+                    + " free after reservations";
         }
         ResourceVector largest = ResourceVector.ZERO;
         for (NodeShape shape : eligibleShapes(cluster)) {

@@ -1,5 +1,7 @@
 /**
- * The inputs of a scheduling decision, as arrays indexed by cluster in name order. {@code FleetIndex} holds the data that many decisions share; {@code SchedulingContext} adds the data of one workload.
+ * The inputs of a scheduling decision, as arrays indexed by cluster in name order. {@code
+ * FleetIndex} holds the data that many decisions share; {@code SchedulingContext} adds the data of
+ * one workload.
  */
 @NullMarked
 package dev.portolan.scheduler.fleet;

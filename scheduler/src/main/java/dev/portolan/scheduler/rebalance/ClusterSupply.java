@@ -13,15 +13,19 @@ import java.util.TreeSet;
 
 /**
  * The capacity that each cluster offers to the rebalancer, and the cost of using it.
- * 
- * <p>A replica costs the capacity score that it loses, which is proportional to the cluster's utilization {@code u}. Summed over all replicas, in any order, that is {@code slope * u * u / 2}. The slope is 100 points, times the policies' mean capacity weight, times the number of average pods that fill the cluster. Immutable.
+ *
+ * <p>A replica costs the capacity score that it loses, which is proportional to the cluster's
+ * utilization {@code u}. Summed over all replicas, in any order, that is {@code slope * u * u / 2}.
+ * The slope is 100 points, times the policies' mean capacity weight, times the number of average
+ * pods that fill the cluster. Immutable.
  */
 public final class ClusterSupply {
     private static final double MAX_SCORE = 100;
 
     /**
- * Only the first two resources, CPU and memory, determine utilization. The others are only limits.
- */
+     * Only the first two resources, CPU and memory, determine utilization. The others are only
+     * limits.
+     */
     private static final int SCORED_RESOURCES = 2;
 
     private final List<String> resources;
@@ -44,8 +48,9 @@ public final class ClusterSupply {
 
     static ClusterSupply of(FleetView view, List<WorkloadDemand> demands) {
         TreeSet<String> otherResources = new TreeSet<>();
-        demands.forEach(
-                demand -> otherResources.addAll(demand.request().workload().request().toResourceList().keySet()));
+        demands.forEach(demand ->
+                otherResources.addAll(
+                        demand.request().workload().request().toResourceList().keySet()));
         otherResources.removeAll(List.of("cpu", "memory"));
         List<String> resources = new ArrayList<>(List.of("cpu", "memory"));
         resources.addAll(otherResources);
@@ -73,7 +78,10 @@ public final class ClusterSupply {
             offered[c] = amounts(resources, usable.minus(status.foreign()).minus(reservedByOthers));
             double podsToFill = Double.POSITIVE_INFINITY;
             for (int r = 0; r < SCORED_RESOURCES; r++) {
-                podsToFill = meanRequest[r] > 0 ? Math.min(podsToFill, allocatable[c][r] / meanRequest[r]) : podsToFill;
+                podsToFill =
+                        meanRequest[r] > 0
+                                ? Math.min(podsToFill, allocatable[c][r] / meanRequest[r])
+                                : podsToFill;
             }
             slope[c] = Double.isInfinite(podsToFill) ? 0 : MAX_SCORE * weight * podsToFill;
         }
@@ -92,13 +100,17 @@ public final class ClusterSupply {
         Map<String, ResourceVector> reserved = new HashMap<>();
         for (WorkloadDemand demand : demands) {
             Map<String, ResourceVector> byCluster = new HashMap<>();
-            demand.request().current().ifPresent(placement -> addReservations(placement, byCluster));
-            byCluster.forEach((cluster, amount) -> reserved.merge(cluster, amount, ResourceVector::plus));
+            demand.request()
+                    .current()
+                    .ifPresent(placement -> addReservations(placement, byCluster));
+            byCluster.forEach(
+                    (cluster, amount) -> reserved.merge(cluster, amount, ResourceVector::plus));
         }
         return reserved;
     }
 
-    private static void addReservations(Placement placement, Map<String, ResourceVector> byCluster) {
+    private static void addReservations(
+            Placement placement, Map<String, ResourceVector> byCluster) {
         placement
                 .spec()
                 .clusters()
@@ -110,7 +122,10 @@ public final class ClusterSupply {
                 .status()
                 .clusters()
                 .forEach(clusterStatus ->
-                        byCluster.merge(clusterStatus.cluster().value(), clusterStatus.observed(), ResourceVector::max));
+                        byCluster.merge(
+                                clusterStatus.cluster().value(),
+                                clusterStatus.observed(),
+                                ResourceVector::max));
     }
 
     private static double[] meanRequest(List<String> resources, List<WorkloadDemand> demands) {
@@ -140,44 +155,35 @@ public final class ClusterSupply {
         return slope.length;
     }
 
-    /**
- * Returns the Kubernetes names of the modelled resources, CPU and memory first.
- */
+    /** Returns the Kubernetes names of the modelled resources, CPU and memory first. */
     public List<String> resources() {
         return resources;
     }
 
-    /**
- * Returns one replica's request, in the order of {@link #resources}.
- */
+    /** Returns one replica's request, in the order of {@link #resources}. */
     public double[] podRequest(WorkloadDemand demand) {
         return amounts(resources, demand.request().workload().request());
     }
 
     /**
- * Returns the amounts available to the rebalanced workloads, in the order of {@link #resources}.
- */
+     * Returns the amounts available to the rebalanced workloads, in the order of {@link
+     * #resources}.
+     */
     public double[] offered(int cluster) {
         return offered[cluster].clone();
     }
 
-    /**
- * Returns a cluster's allocatable amounts, in the order of {@link #resources}.
- */
+    /** Returns a cluster's allocatable amounts, in the order of {@link #resources}. */
     public double[] allocatable(int cluster) {
         return allocatable[cluster].clone();
     }
 
-    /**
- * Returns twice the cost of filling an empty cluster completely.
- */
+    /** Returns twice the cost of filling an empty cluster completely. */
     public double slope(int cluster) {
         return slope[cluster];
     }
 
-    /**
- * Returns true if the cluster offers enough of every resource for the load.
- */
+    /** Returns true if the cluster offers enough of every resource for the load. */
     boolean fits(int cluster, double[] load) {
         for (int r = 0; r < load.length; r++) {
             if (load[r] > 0 && load[r] > offered[cluster][r]) {
@@ -187,17 +193,15 @@ public final class ClusterSupply {
         return true;
     }
 
-    /**
- * Returns the cost that the rebalanced workloads' load adds to a cluster; 0 for no load.
- */
+    /** Returns the cost that the rebalanced workloads' load adds to a cluster; 0 for no load. */
     double utilizationCost(int cluster, double[] load) {
         double utilization = utilization(cluster, load);
-        return slope[cluster] * (utilization * utilization - baseUtilization[cluster] * baseUtilization[cluster]) / 2;
+        return slope[cluster]
+                * (utilization * utilization - baseUtilization[cluster] * baseUtilization[cluster])
+                / 2;
     }
 
-    /**
- * Returns the higher of CPU and memory utilization, from 0 to 1.
- */
+    /** Returns the higher of CPU and memory utilization, from 0 to 1. */
     private double utilization(int cluster, double[] load) {
         double highest = 0;
         for (int r = 0; r < SCORED_RESOURCES; r++) {

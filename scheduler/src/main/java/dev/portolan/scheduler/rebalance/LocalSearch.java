@@ -11,20 +11,19 @@ import java.util.stream.IntStream;
 
 /**
  * Improves a replica layout by greedy descent and simulated annealing.
- * 
- * <p>The descent applies improving moves, ejecting another workload if the target is full. Annealing then tries random moves until the step budget is spent, and accepts worse ones with falling probability to escape local minima. A second descent follows. The result is never worse than that of the first descent. Deterministic for a seed; not thread-safe.
+ *
+ * <p>The descent applies improving moves, ejecting another workload if the target is full.
+ * Annealing then tries random moves until the step budget is spent, and accepts worse ones with
+ * falling probability to escape local minima. A second descent follows. The result is never worse
+ * than that of the first descent. Deterministic for a seed; not thread-safe.
  */
 final class LocalSearch {
-    /**
- * Temperatures are fractions of the mean cost per workload.
- */
+    /** Temperatures are fractions of the mean cost per workload. */
     private static final double INITIAL_TEMPERATURE = 0.05;
 
     private static final double FINAL_TEMPERATURE = 0.0005;
 
-    /**
- * One in this many random moves takes a single replica instead of a whole share.
- */
+    /** One in this many random moves takes a single replica instead of a whole share. */
     private static final int SINGLE_REPLICA_ODDS = 5;
 
     private final ReplicaLayout layout;
@@ -66,9 +65,7 @@ final class LocalSearch {
         }
     }
 
-    /**
- * Applies improvements until no single move, with or without an ejection, helps.
- */
+    /** Applies improvements until no single move, with or without an ejection, helps. */
     private void descend() {
         int unimproved = 0;
         for (int w = 0; unimproved < workloadCount; w = (w + 1) % workloadCount) {
@@ -76,14 +73,13 @@ final class LocalSearch {
         }
     }
 
-    /**
- * A move of some of a workload's replicas between two clusters.
- */
+    /** A move of some of a workload's replicas between two clusters. */
     private record Step(int workload, int from, int to, int replicas) {}
 
     /**
- * Applies a workload's best improving move, with an ejection if needed. Returns false if there is none.
- */
+     * Applies a workload's best improving move, with an ejection if needed. Returns false if there
+     * is none.
+     */
     private boolean improve(int workload) {
         ObjectiveValue best = layout.value();
         List<Step> found = List.of();
@@ -95,7 +91,10 @@ final class LocalSearch {
                     Step step = new Step(workload, from, to, replicas);
                     apply(step);
                     if (layout.value().isBetterThan(best)) {
-                        Step ejection = layout.isWithinCapacity(to) ? null : bestEjection(to, workload, best);
+                        Step ejection =
+                                layout.isWithinCapacity(to)
+                                        ? null
+                                        : bestEjection(to, workload, best);
                         if (layout.isWithinCapacity(to)) {
                             best = layout.value();
                             found = List.of(step);
@@ -114,10 +113,9 @@ final class LocalSearch {
         return !found.isEmpty();
     }
 
-    /**
- * Returns the best move that relieves an overfull cluster and beats {@code bound}, or null.
- */
-    private @Nullable Step bestEjection(int overfullCluster, int incomingWorkload, ObjectiveValue bound) {
+    /** Returns the best move that relieves an overfull cluster and beats {@code bound}, or null. */
+    private @Nullable Step bestEjection(
+            int overfullCluster, int incomingWorkload, ObjectiveValue bound) {
         ObjectiveValue best = bound;
         Step found = null;
         for (int w = 0; w < workloadCount; w++) {
@@ -153,14 +151,18 @@ final class LocalSearch {
         long firstStep = steps;
         while (steps < maxSteps) {
             double progress = (double) (steps - firstStep) / (maxSteps - firstStep);
-            double temperature = meanCost * INITIAL_TEMPERATURE * Math.pow(FINAL_TEMPERATURE / INITIAL_TEMPERATURE, progress);
+            double temperature =
+                    meanCost
+                            * INITIAL_TEMPERATURE
+                            * Math.pow(FINAL_TEMPERATURE / INITIAL_TEMPERATURE, progress);
             tryRandomMove(-temperature * Math.log(1 - random.nextDouble()));
         }
     }
 
     /**
- * Applies a random move. Undoes it if it adds unplaced replicas or violations, exceeds capacity, or costs too much.
- */
+     * Applies a random move. Undoes it if it adds unplaced replicas or violations, exceeds
+     * capacity, or costs too much.
+     */
     private void tryRandomMove(double maxCostIncrease) {
         ObjectiveValue before = layout.value();
         List<Step> applied = new ArrayList<>();
@@ -187,8 +189,9 @@ final class LocalSearch {
     }
 
     /**
- * Returns {@link ReplicaLayout#UNPLACED} if the workload has unplaced replicas, and otherwise one of its clusters at random.
- */
+     * Returns {@link ReplicaLayout#UNPLACED} if the workload has unplaced replicas, and otherwise
+     * one of its clusters at random.
+     */
     private int randomSource(int workload) {
         int from = random.nextInt(clusterCount);
         for (int i = 0; i < clusterCount && layout.unplaced(workload) == 0; i++) {
@@ -200,14 +203,13 @@ final class LocalSearch {
         return ReplicaLayout.UNPLACED;
     }
 
-    /**
- * Swaps a workload's shares between two clusters, or sometimes moves a single replica.
- */
+    /** Swaps a workload's shares between two clusters, or sometimes moves a single replica. */
     private void exchange(int workload, int from, int to, List<Step> applied) {
         int atSource = from < 0 ? layout.unplaced(workload) : layout.share(workload, from);
         int atTarget = from < 0 ? 0 : layout.share(workload, to);
         boolean singleReplica = atSource == atTarget || random.nextInt(SINGLE_REPLICA_ODDS) == 0;
-        moveIfAllowed(workload, from, to, singleReplica ? Math.min(1, atSource) : atSource, applied);
+        moveIfAllowed(
+                workload, from, to, singleReplica ? Math.min(1, atSource) : atSource, applied);
         moveIfAllowed(workload, to, from, singleReplica ? 0 : atTarget, applied);
     }
 
@@ -220,13 +222,17 @@ final class LocalSearch {
     }
 
     /**
- * Moves another workload out of the overfull cluster, to the vacated cluster or a random one.
- */
-    private void ejectRandomWorkload(int overfullCluster, int vacatedCluster, int incomingWorkload, List<Step> applied) {
+     * Moves another workload out of the overfull cluster, to the vacated cluster or a random one.
+     */
+    private void ejectRandomWorkload(
+            int overfullCluster, int vacatedCluster, int incomingWorkload, List<Step> applied) {
         int other = random.nextInt(workloadCount);
         for (int i = 0; i < workloadCount; i++) {
             if (other != incomingWorkload && layout.share(other, overfullCluster) > 0) {
-                int to = vacatedCluster < 0 || random.nextBoolean() ? random.nextInt(clusterCount) : vacatedCluster;
+                int to =
+                        vacatedCluster < 0 || random.nextBoolean()
+                                ? random.nextInt(clusterCount)
+                                : vacatedCluster;
                 if (to != overfullCluster) {
                     exchange(other, overfullCluster, to, applied);
                 }

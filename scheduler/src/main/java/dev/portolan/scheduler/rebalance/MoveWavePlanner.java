@@ -1,9 +1,9 @@
 package dev.portolan.scheduler.rebalance;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.rebalance.ObjectiveValue;
 import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.ReplicaMove;
-import dev.portolan.model.rebalance.ObjectiveValue;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,23 +13,21 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * Splits the transition between two layouts into waves of moves, best moves first. Every replica must fit on its target before it leaves its source. If capacity or the budget runs out, the plan ends after the wave with the best objective value. Single use; not thread-safe.
+ * Splits the transition between two layouts into waves of moves, best moves first. Every replica
+ * must fit on its target before it leaves its source. If capacity or the budget runs out, the plan
+ * ends after the wave with the best objective value. Single use; not thread-safe.
  */
 final class MoveWavePlanner {
     private final PlacementObjective objective;
     private final IntFunction<ClusterName> clusterNames;
     private final RebalanceBudget budget;
 
-    /**
- * The layout after the moves planned so far. Its value includes move costs.
- */
+    /** The layout after the moves planned so far. Its value includes move costs. */
     private final ReplicaLayout layout;
 
     private final List<Transfer> pending = new ArrayList<>();
 
-    /**
- * Replicas that still have to move.
- */
+    /** Replicas that still have to move. */
     private record Transfer(int workload, int from, int to, int replicas) {}
 
     MoveWavePlanner(
@@ -56,8 +54,11 @@ final class MoveWavePlanner {
                 }
                 boolean hasSource = from < current.length;
                 int missing = desired[to] - current[to];
-                int replicas = hasSource ? Math.min(missing, current[from] - desired[from]) : missing;
-                pending.add(new Transfer(workload, hasSource ? from : ReplicaLayout.UNPLACED, to, replicas));
+                int replicas =
+                        hasSource ? Math.min(missing, current[from] - desired[from]) : missing;
+                pending.add(
+                        new Transfer(
+                                workload, hasSource ? from : ReplicaLayout.UNPLACED, to, replicas));
                 current[to] += replicas;
                 if (hasSource) {
                     current[from] -= replicas;
@@ -84,9 +85,7 @@ final class MoveWavePlanner {
         return waves.subList(0, worthwhileWaves);
     }
 
-    /**
- * Plans one wave. A moved replica occupies both clusters until the wave ends.
- */
+    /** Plans one wave. A moved replica occupies both clusters until the wave ends. */
     private List<ReplicaMove> nextWave() {
         List<ReplicaMove> wave = new ArrayList<>();
         List<Transfer> inFlight = new ArrayList<>();
@@ -128,7 +127,8 @@ final class MoveWavePlanner {
             Transfer whole = pending.remove(position);
             int rest = whole.replicas() - found.replicas();
             if (rest > 0) {
-                pending.add(position, new Transfer(whole.workload(), whole.from(), whole.to(), rest));
+                pending.add(
+                        position, new Transfer(whole.workload(), whole.from(), whole.to(), rest));
             }
         }
         return found;
@@ -161,7 +161,9 @@ final class MoveWavePlanner {
         double cost = transfer.from() < 0 ? 0 : demand.moveCost() * transfer.replicas();
         return new ReplicaMove(
                 demand.request().workload().ref(),
-                transfer.from() < 0 ? Optional.empty() : Optional.of(clusterNames.apply(transfer.from())),
+                transfer.from() < 0
+                        ? Optional.empty()
+                        : Optional.of(clusterNames.apply(transfer.from())),
                 clusterNames.apply(transfer.to()),
                 transfer.replicas(),
                 before.minus(layout.value()).plus(new ObjectiveValue(0, 0, cost)),

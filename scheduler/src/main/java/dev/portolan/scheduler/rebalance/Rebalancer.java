@@ -2,20 +2,22 @@ package dev.portolan.scheduler.rebalance;
 
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.PlacementRequest;
-import dev.portolan.model.rebalance.RebalanceBudget;
-import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.rebalance.MoveProposer;
-import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.rebalance.ObjectiveValue;
+import dev.portolan.model.rebalance.RebalanceBudget;
+import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.scheduler.SchedulerProfile;
 
 import java.time.Instant;
 import java.util.List;
 
 /**
- * Optimizes the placement of all workloads together, and proposes the moves whose gain exceeds their cost. Workloads with protected volumes stay with their primary.
- * 
- * <p>Deterministic: the search counts steps instead of reading a clock. Memory grows with workloads times clusters.
+ * Optimizes the placement of all workloads together, and proposes the moves whose gain exceeds
+ * their cost. Workloads with protected volumes stay with their primary.
+ *
+ * <p>Deterministic: the search counts steps instead of reading a clock. Memory grows with workloads
+ * times clusters.
  */
 public final class Rebalancer implements MoveProposer {
     private static final long DEFAULT_SEED = 1;
@@ -26,17 +28,15 @@ public final class Rebalancer implements MoveProposer {
     private final long steps;
 
     /**
- * @param steps the number of moves to try
- */
+     * @param steps the number of moves to try
+     */
     public Rebalancer(SchedulerProfile profile, long seed, long steps) {
         this.profile = profile;
         this.seed = seed;
         this.steps = steps;
     }
 
-    /**
- * Returns a rebalancer whose search takes a second or two on a typical federation.
- */
+    /** Returns a rebalancer whose search takes a second or two on a typical federation. */
     public static Rebalancer standard() {
         return new Rebalancer(SchedulerProfile.standard(), DEFAULT_SEED, DEFAULT_STEPS);
     }
@@ -49,7 +49,8 @@ public final class Rebalancer implements MoveProposer {
         ReplicaLayout layout = new ReplicaLayout(objective, start, true);
         new LocalSearch(layout, start.length, view.members().size(), seed, steps).run();
         List<List<ReplicaMove>> waves =
-                new MoveWavePlanner(objective, start, layout, budget, c -> view.members().get(c).name())
+                new MoveWavePlanner(
+                                objective, start, layout, budget, c -> view.members().get(c).name())
                         .plan();
         ObjectiveValue before = objective.value();
         ObjectiveValue after = before;

@@ -5,12 +5,12 @@ import dev.portolan.model.rebalance.ObjectiveValue;
 import java.util.List;
 
 /**
- * A mutable assignment of all workloads' replicas to clusters, which the rebalancer searches over. Each move updates the objective value incrementally. Capacity is not enforced, so a chain of moves may overfill a cluster temporarily. Not thread-safe.
+ * A mutable assignment of all workloads' replicas to clusters, which the rebalancer searches over.
+ * Each move updates the objective value incrementally. Capacity is not enforced, so a chain of
+ * moves may overfill a cluster temporarily. Not thread-safe.
  */
 final class ReplicaLayout {
-    /**
- * The pseudo cluster index of unplaced replicas.
- */
+    /** The pseudo cluster index of unplaced replicas. */
     static final int UNPLACED = -1;
 
     private final List<WorkloadDemand> demands;
@@ -24,9 +24,7 @@ final class ReplicaLayout {
     private final double[] utilizationCosts;
     private ObjectiveValue total = ObjectiveValue.ZERO;
 
-    /**
- * Creates the current layout, without move costs.
- */
+    /** Creates the current layout, without move costs. */
     ReplicaLayout(PlacementObjective objective) {
         this(objective, currentShares(objective), false);
     }
@@ -36,8 +34,9 @@ final class ReplicaLayout {
     }
 
     /**
- * @param includeMoveCost whether the value includes the cost of moving replicas off their current cluster
- */
+     * @param includeMoveCost whether the value includes the cost of moving replicas off their
+     *     current cluster
+     */
     ReplicaLayout(PlacementObjective objective, int[][] shares, boolean includeMoveCost) {
         this.demands = objective.demands();
         this.supply = objective.supply();
@@ -85,7 +84,9 @@ final class ReplicaLayout {
         WorkloadDemand demand = demands.get(workload);
         ObjectiveValue value = demand.value(shares[workload]);
         return includeMoveCost
-                ? value.plus(new ObjectiveValue(0, 0, demand.moveCost() * demand.movedReplicas(shares[workload])))
+                ? value.plus(
+                        new ObjectiveValue(
+                                0, 0, demand.moveCost() * demand.movedReplicas(shares[workload])))
                 : value;
     }
 
@@ -97,9 +98,7 @@ final class ReplicaLayout {
         return shares[workload][cluster];
     }
 
-    /**
- * Returns a copy of a workload's replicas by cluster.
- */
+    /** Returns a copy of a workload's replicas by cluster. */
     int[] shares(int workload) {
         return shares[workload].clone();
     }
@@ -109,15 +108,14 @@ final class ReplicaLayout {
     }
 
     /**
- * Returns the additional replicas that a workload may have on a cluster, ignoring other workloads.
- */
+     * Returns the additional replicas that a workload may have on a cluster, ignoring other
+     * workloads.
+     */
     int headroom(int workload, int cluster) {
         return demands.get(workload).maxReplicas(cluster) - shares[workload][cluster];
     }
 
-    /**
- * Returns a copy of a cluster's load, in the order of {@link ClusterSupply#resources}.
- */
+    /** Returns a copy of a cluster's load, in the order of {@link ClusterSupply#resources}. */
     double[] load(int cluster) {
         return load[cluster].clone();
     }
@@ -126,9 +124,7 @@ final class ReplicaLayout {
         return supply.fits(cluster, load[cluster]);
     }
 
-    /**
- * Moves replicas. Either end may be {@link #UNPLACED}.
- */
+    /** Moves replicas. Either end may be {@link #UNPLACED}. */
     void move(int workload, int from, int to, int replicas) {
         shift(workload, from, -replicas);
         shift(workload, to, replicas);
@@ -149,9 +145,7 @@ final class ReplicaLayout {
         utilizationCosts[cluster] = cost;
     }
 
-    /**
- * Resets a workload to earlier shares.
- */
+    /** Resets a workload to earlier shares. */
     void restore(int workload, int[] before) {
         for (int c = 0; c < before.length; c++) {
             int delta = before[c] - shares[workload][c];

@@ -5,15 +5,15 @@ import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.rebalance.ObjectiveValue;
-import dev.portolan.scheduler.SchedulerProfile;
 import dev.portolan.scheduler.RuleViolationCounter;
+import dev.portolan.scheduler.SchedulerProfile;
 import dev.portolan.scheduler.filter.CapacityFilter;
 import dev.portolan.scheduler.filter.ClusterFilter;
 import dev.portolan.scheduler.filter.FilterResult;
 import dev.portolan.scheduler.filter.FilterResults;
 import dev.portolan.scheduler.fleet.SchedulingContext;
-import dev.portolan.scheduler.score.FreeCapacityScorer;
 import dev.portolan.scheduler.score.ClusterScorer;
+import dev.portolan.scheduler.score.FreeCapacityScorer;
 import dev.portolan.scheduler.score.StabilityScorer;
 
 import java.util.BitSet;
@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * One workload as the rebalancer models it: its replicas, and its limit and cost on each cluster, independent of other workloads. Clusters are identified by fleet index. Immutable.
+ * One workload as the rebalancer models it: its replicas, and its limit and cost on each cluster,
+ * independent of other workloads. Clusters are identified by fleet index. Immutable.
  */
 public final class WorkloadDemand {
     private static final double MAX_SCORE = 100;
@@ -55,9 +56,7 @@ public final class WorkloadDemand {
         this.allOrNothing = allOrNothing;
     }
 
-    /**
- * Returns true if the policy leaves a choice. Duplication and fixed weights leave none.
- */
+    /** Returns true if the policy leaves a choice. Duplication and fixed weights leave none. */
     static boolean isRebalanceable(PlacementRequest request) {
         ReplicaRule rule = request.policy().spec().replicas();
         return request.workload().replicas() > 0
@@ -71,14 +70,16 @@ public final class WorkloadDemand {
                         .filter(filter -> !(filter instanceof CapacityFilter))
                         .toList();
         FilterResults results = FilterResults.evaluate(context, filters);
-        int[] current = IntStream.range(0, context.clusterCount()).map(context::replicasOn).toArray();
+        int[] current =
+                IntStream.range(0, context.clusterCount()).map(context::replicasOn).toArray();
         int[] maxReplicas = new int[current.length];
         BitSet allowed = new BitSet();
         BitSet leaving = new BitSet();
         for (int c = 0; c < maxReplicas.length; c++) {
             FilterResult result = results.get(c);
             boolean admits = result == FilterResult.ALLOW;
-            maxReplicas[c] = admits ? Math.max(current[c], podsOnEmptyNodes(context, c)) : current[c];
+            maxReplicas[c] =
+                    admits ? Math.max(current[c], podsOnEmptyNodes(context, c)) : current[c];
             allowed.set(c, maxReplicas[c] > 0);
             leaving.set(c, !result.keepsReplicas());
         }
@@ -100,8 +101,9 @@ public final class WorkloadDemand {
     }
 
     /**
- * Counts by allocatable rather than free resources, because the search may move other workloads away.
- */
+     * Counts by allocatable rather than free resources, because the search may move other workloads
+     * away.
+     */
     private static int podsOnEmptyNodes(SchedulingContext context, int cluster) {
         MemberCluster.Status status = context.member(cluster).status();
         List<NodeShape> eligible = context.fit().eligibleShapes(cluster);
@@ -111,7 +113,8 @@ public final class WorkloadDemand {
                                 .filter(shape -> status.poolOf(shape).taints().isEmpty())
                                 .toList())) {
             // The search knows only a cluster's total, so it cannot free particular nodes.
-            return Math.min(context.fit().maxPods(cluster), context.request().workload().replicas());
+            return Math.min(
+                    context.fit().maxPods(cluster), context.request().workload().replicas());
         }
         long fits =
                 eligible.stream()
@@ -128,7 +131,9 @@ public final class WorkloadDemand {
         double[] costs = new double[clusters.length];
         for (ClusterScorer scorer : scorers) {
             double weight = scorer.weight(context.request());
-            if (weight > 0 && !(scorer instanceof FreeCapacityScorer || scorer instanceof StabilityScorer)) {
+            if (weight > 0
+                    && !(scorer instanceof FreeCapacityScorer
+                            || scorer instanceof StabilityScorer)) {
                 double[] values = scorer.score(context, clusters);
                 for (int c = 0; c < costs.length; c++) {
                     costs[c] += weight * (MAX_SCORE - values[c]);
@@ -146,30 +151,25 @@ public final class WorkloadDemand {
         return request.workload().replicas();
     }
 
-    /**
- * Returns the replicas currently on a cluster.
- */
+    /** Returns the replicas currently on a cluster. */
     public int current(int cluster) {
         return current[cluster];
     }
 
-    /**
- * Returns the maximum replicas on a cluster if no other workload ran there.
- */
+    /** Returns the maximum replicas on a cluster if no other workload ran there. */
     public int maxReplicas(int cluster) {
         return maxReplicas[cluster];
     }
 
     /**
- * Returns the weighted score points that one replica loses on a cluster, excluding capacity and stability.
- */
+     * Returns the weighted score points that one replica loses on a cluster, excluding capacity and
+     * stability.
+     */
     public double cost(int cluster) {
         return costs[cluster];
     }
 
-    /**
- * Returns the cost of moving one replica, which equals the stability score that it loses.
- */
+    /** Returns the cost of moving one replica, which equals the stability score that it loses. */
     public double moveCost() {
         return moveCost;
     }
@@ -179,9 +179,10 @@ public final class WorkloadDemand {
     }
 
     /**
- * Returns the part of the objective that is independent of other workloads.
- * @param shares replicas by cluster
- */
+     * Returns the part of the objective that is independent of other workloads.
+     *
+     * @param shares replicas by cluster
+     */
     ObjectiveValue value(int[] shares) {
         int placed = 0;
         double cost = 0;
@@ -191,12 +192,12 @@ public final class WorkloadDemand {
         }
         int unplaced = Math.max(0, replicas() - placed);
         return new ObjectiveValue(
-                allOrNothing && unplaced > 0 ? replicas() : unplaced, violationCounter.countViolations(shares), cost);
+                allOrNothing && unplaced > 0 ? replicas() : unplaced,
+                violationCounter.countViolations(shares),
+                cost);
     }
 
-    /**
- * Returns the number of replicas that the shares take off their current cluster.
- */
+    /** Returns the number of replicas that the shares take off their current cluster. */
     int movedReplicas(int[] shares) {
         int moved = 0;
         for (int c = 0; c < shares.length; c++) {

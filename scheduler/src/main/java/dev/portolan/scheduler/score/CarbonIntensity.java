@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The carbon intensity of electricity in AWS, Azure and GCP regions, in g CO2e/kWh. The values are yearly means from cloud-carbon-footprint and GoogleCloudPlatform/region-carbon-info (Apache-2.0).
+ * The carbon intensity of electricity in AWS, Azure and GCP regions, in g CO2e/kWh. The values are
+ * yearly means from cloud-carbon-footprint and GoogleCloudPlatform/region-carbon-info (Apache-2.0).
  */
 final class CarbonIntensity {
     private static final String TABLE =
@@ -65,9 +66,7 @@ final class CarbonIntensity {
         return (provider + "/" + region).toLowerCase(Locale.ROOT);
     }
 
-    /**
- * Parses {@code provider:} headings, each followed by {@code region=value} entries.
- */
+    /** Parses {@code provider:} headings, each followed by {@code region=value} entries. */
     private static Map<String, Double> parseTable() {
         Map<String, Double> byRegion = new HashMap<>();
         String provider = "";

@@ -2,14 +2,12 @@ package dev.portolan.scheduler.score;
 
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.LatencyRule;
-import dev.portolan.scheduler.fleet.WeightedLatencies;
 import dev.portolan.scheduler.fleet.SchedulingContext;
+import dev.portolan.scheduler.fleet.WeightedLatencies;
 
 import java.util.List;
 
-/**
- * Prefers clusters with low latency to the clients that the policy declares.
- */
+/** Prefers clusters with low latency to the clients that the policy declares. */
 public final class ClientLatencyScorer implements ClusterScorer {
     static final double DEFAULT_WEIGHT = 2;
 
@@ -37,7 +35,10 @@ public final class ClientLatencyScorer implements ClusterScorer {
 
     @Override
     public String explain(SchedulingContext context, int cluster) {
-        return clientLatencies(context).describe(cluster) + " to " + clients(context.request()).size() + " declared clients, weighted mean";
+        return clientLatencies(context).describe(cluster)
+                + " to "
+                + clients(context.request()).size()
+                + " declared clients, weighted mean";
     }
 
     private static List<LatencyRule.Client> clients(PlacementRequest request) {

@@ -4,13 +4,14 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.SpreadRule;
-import dev.portolan.scheduler.fleet.WorkloadFit;
 import dev.portolan.scheduler.fleet.SchedulingContext;
+import dev.portolan.scheduler.fleet.WorkloadFit;
 
 import java.util.Locale;
 
 /**
- * Prefers clusters with free capacity. The score is the percentage of the scarcest resource that stays free after placing the replicas.
+ * Prefers clusters with free capacity. The score is the percentage of the scarcest resource that
+ * stays free after placing the replicas.
  */
 public final class FreeCapacityScorer implements ClusterScorer {
     private static final double DEFAULT_WEIGHT = 1;
@@ -30,21 +31,27 @@ public final class FreeCapacityScorer implements ClusterScorer {
     }
 
     /**
- * Scales the weight with the pod's relative size, because a large pod takes more capacity from other workloads.
- */
+     * Scales the weight with the pod's relative size, because a large pod takes more capacity from
+     * other workloads.
+     */
     @Override
     public double weight(SchedulingContext context) {
         double weight = weight(context.request());
         return weight == 0
                 ? 0
-                : weight * Math.clamp((1 + context.fit().relativePodSize()) / 2, MIN_SIZE_FACTOR, MAX_SIZE_FACTOR);
+                : weight
+                        * Math.clamp(
+                                (1 + context.fit().relativePodSize()) / 2,
+                                MIN_SIZE_FACTOR,
+                                MAX_SIZE_FACTOR);
     }
 
     @Override
     public double[] score(SchedulingContext context, int[] clusters) {
         double[] values = new double[clusters.length];
         for (int i = 0; i < values.length; i++) {
-            values[i] = context.fit().freePercentAfter(clusters[i], expectedPods(context, clusters[i]));
+            values[i] =
+                    context.fit().freePercentAfter(clusters[i], expectedPods(context, clusters[i]));
         }
         return values;
     }
@@ -66,8 +73,9 @@ public final class FreeCapacityScorer implements ClusterScorer {
     }
 
     /**
- * Returns the most replicas that one cluster is expected to get: an equal share in an even division, otherwise all.
- */
+     * Returns the most replicas that one cluster is expected to get: an equal share in an even
+     * division, otherwise all.
+     */
     private static int maxShare(PlacementRequest request) {
         PlacementPolicy.Spec policy = request.policy().spec();
         ReplicaRule rule = policy.replicas();

@@ -9,7 +9,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Combines the scores of external scheduler plugins, using the policy's weights. A cluster that a plugin omits gets 0 from that plugin.
+ * Combines the scores of external scheduler plugins, using the policy's weights. A cluster that a
+ * plugin omits gets 0 from that plugin.
  */
 public final class PluginScorer implements ClusterScorer {
     @Override
@@ -46,7 +47,8 @@ public final class PluginScorer implements ClusterScorer {
                 }
             }
             for (int i = 0; i < values.length; i++) {
-                values[i] += weight(context.request(), response) * scores[clusters[i]] / totalWeight;
+                values[i] +=
+                        weight(context.request(), response) * scores[clusters[i]] / totalWeight;
             }
         }
         return values;
@@ -59,11 +61,16 @@ public final class PluginScorer implements ClusterScorer {
                         response.plugin()
                                 + " "
                                 + response.forCluster(context.member(cluster).name())
-                                        .map(verdict -> String.format(Locale.ROOT, "%.0f", verdict.score()))
+                                        .map(verdict ->
+                                                String.format(Locale.ROOT, "%.0f", verdict.score()))
                                         .orElse("gave no score")
                                 + (response.fault().isEmpty()
                                         ? ""
-                                        : " (cached at " + response.at() + ", refresh failed: " + response.fault() + ")"))
+                                        : " (cached at "
+                                                + response.at()
+                                                + ", refresh failed: "
+                                                + response.fault()
+                                                + ")"))
                 .collect(Collectors.joining(", "));
     }
 }

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Prefers clusters with a low price or carbon intensity. The lowest rate scores 100, and twice that rate scores 50. An unknown rate counts as the worst known one. Disabled unless the policy gives it a weight.
+ * Prefers clusters with a low price or carbon intensity. The lowest rate scores 100, and twice that
+ * rate scores 50. An unknown rate counts as the worst known one. Disabled unless the policy gives
+ * it a weight.
  */
 public final class RateScorer implements ClusterScorer {
     private static final double MAX_SCORE = 100;
@@ -31,9 +33,7 @@ public final class RateScorer implements ClusterScorer {
         this.rate = rate;
     }
 
-    /**
- * Returns the scorer for the price per core-hour.
- */
+    /** Returns the scorer for the price per core-hour. */
     public static ClusterScorer cost() {
         return new RateScorer(
                 "cost",
@@ -42,9 +42,7 @@ public final class RateScorer implements ClusterScorer {
                 member -> member.spec().costPerCoreHour());
     }
 
-    /**
- * Returns the scorer for the carbon intensity of a cluster's electricity.
- */
+    /** Returns the scorer for the carbon intensity of a cluster's electricity. */
     public static ClusterScorer carbon() {
         return new RateScorer(
                 "carbon",

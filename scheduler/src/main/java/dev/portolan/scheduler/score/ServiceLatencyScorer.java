@@ -3,10 +3,10 @@ package dev.portolan.scheduler.score;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.workload.ServiceRef;
-import dev.portolan.scheduler.fleet.WeightedLatencies;
 import dev.portolan.scheduler.fleet.FleetIndex;
 import dev.portolan.scheduler.fleet.RoundTripTimes;
 import dev.portolan.scheduler.fleet.SchedulingContext;
+import dev.portolan.scheduler.fleet.WeightedLatencies;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Prefers clusters near the services that a workload calls, and near its callers. A called service is scored by the latency to its nearest replica; a provided service by the mean latency from its callers. The result is the mean of these scores. Services and callers that do not run yet are ignored.
+ * Prefers clusters near the services that a workload calls, and near its callers. A called service
+ * is scored by the latency to its nearest replica; a provided service by the mean latency from its
+ * callers. The result is the mean of these scores. Services and callers that do not run yet are
+ * ignored.
  */
 public final class ServiceLatencyScorer implements ClusterScorer {
     private static final double NEUTRAL_SCORE = 50;
@@ -66,9 +69,10 @@ public final class ServiceLatencyScorer implements ClusterScorer {
     }
 
     /**
- * @param isOutbound true if the workload calls the service, false if it provides it
- */
-    private record ServiceLink(ServiceRef service, boolean isOutbound, WeightedLatencies latencies) {}
+     * @param isOutbound true if the workload calls the service, false if it provides it
+     */
+    private record ServiceLink(
+            ServiceRef service, boolean isOutbound, WeightedLatencies latencies) {}
 
     private static List<ServiceLink> links(SchedulingContext context) {
         List<ServiceLink> links = new ArrayList<>();
@@ -93,10 +97,9 @@ public final class ServiceLatencyScorer implements ClusterScorer {
         return replicas.values().stream().anyMatch(count -> count > 0);
     }
 
-    /**
- * Returns the latency from each cluster to a service's nearest replica.
- */
-    private static WeightedLatencies toNearest(FleetIndex fleet, Map<ClusterName, Integer> replicas) {
+    /** Returns the latency from each cluster to a service's nearest replica. */
+    private static WeightedLatencies toNearest(
+            FleetIndex fleet, Map<ClusterName, Integer> replicas) {
         double[] nearest = new double[fleet.size()];
         Arrays.fill(nearest, Double.NaN);
         replicas.forEach((name, count) -> {
@@ -110,9 +113,7 @@ public final class ServiceLatencyScorer implements ClusterScorer {
         return latencies;
     }
 
-    /**
- * Returns the mean latency from the replicas to each cluster.
- */
+    /** Returns the mean latency from the replicas to each cluster. */
     private static WeightedLatencies fromAll(FleetIndex fleet, Map<ClusterName, Integer> replicas) {
         WeightedLatencies latencies = new WeightedLatencies(fleet.size());
         double[] unknown = new double[fleet.size()];
@@ -120,7 +121,8 @@ public final class ServiceLatencyScorer implements ClusterScorer {
         new TreeMap<>(replicas)
                 .forEach((name, count) -> {
                     int cluster = fleet.indexOf(name);
-                    latencies.add(cluster < 0 ? unknown : fleet.roundTripTimes().from(cluster), count);
+                    latencies.add(
+                            cluster < 0 ? unknown : fleet.roundTripTimes().from(cluster), count);
                 });
         return latencies;
     }

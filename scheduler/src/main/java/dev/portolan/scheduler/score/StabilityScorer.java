@@ -4,7 +4,8 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
- * Prefers the clusters that already have the workload, so that it moves only for a clear gain in other scores. With the default weights, a move must gain more than 25 latency points.
+ * Prefers the clusters that already have the workload, so that it moves only for a clear gain in
+ * other scores. With the default weights, a move must gain more than 25 latency points.
  */
 public final class StabilityScorer implements ClusterScorer {
     private static final double DEFAULT_WEIGHT = 0.5;

@@ -3,15 +3,17 @@ package dev.portolan.scheduler.score;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.WorkloadAffinity;
-import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.fleet.NeighbourLocations;
+import dev.portolan.scheduler.fleet.SchedulingContext;
 
 import java.util.BitSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Scores a cluster by the weighted fraction of preferred {@code workloadAffinity} and {@code workloadAntiAffinity} terms that it satisfies. A term of weight 100 counts as much as latency does by default.
+ * Scores a cluster by the weighted fraction of preferred {@code workloadAffinity} and {@code
+ * workloadAntiAffinity} terms that it satisfies. A term of weight 100 counts as much as latency
+ * does by default.
  */
 public final class WorkloadAffinityScorer implements ClusterScorer {
     @Override
@@ -31,10 +33,12 @@ public final class WorkloadAffinityScorer implements ClusterScorer {
     @Override
     public double[] score(SchedulingContext context, int[] clusters) {
         double[] values = new double[clusters.length];
-        double totalWeight = preferredTerms(context.request().policy()).mapToInt(PreferredTerm::weight).sum();
+        double totalWeight =
+                preferredTerms(context.request().policy()).mapToInt(PreferredTerm::weight).sum();
         preferredTerms(context.request().policy())
                 .forEach(term -> {
-                    NeighbourLocations locations = NeighbourLocations.of(context, term.preference().term());
+                    NeighbourLocations locations =
+                            NeighbourLocations.of(context, term.preference().term());
                     BitSet domains = locations.domains();
                     int[] domainOf = locations.domainOf();
                     for (int i = 0; i < values.length; i++) {
@@ -50,8 +54,10 @@ public final class WorkloadAffinityScorer implements ClusterScorer {
     public String explain(SchedulingContext context, int cluster) {
         return preferredTerms(context.request().policy())
                 .map(term -> {
-                    NeighbourLocations locations = NeighbourLocations.of(context, term.preference().term());
-                    return locations.describeColocated(cluster)
+                    NeighbourLocations locations =
+                            NeighbourLocations.of(context, term.preference().term());
+                    return locations
+                                    .describeColocated(cluster)
                                     .orElseGet(() ->
                                             "no "
                                                     + term.preference().term().display()
@@ -65,8 +71,8 @@ public final class WorkloadAffinityScorer implements ClusterScorer {
     }
 
     /**
- * @param isAffinity true for affinity, false for anti-affinity
- */
+     * @param isAffinity true for affinity, false for anti-affinity
+     */
     private record PreferredTerm(WorkloadAffinity.Preference preference, boolean isAffinity) {
         int weight() {
             return preference.weight();

@@ -20,8 +20,10 @@ import java.util.stream.Stream;
 
 /**
  * Runs another scheduler's division cases from {@code shared/spec/cases/division-cases.json}.
- * 
- * <p>Skips the deliberate differences: Portolan places partially where upstream fails, and packs where upstream divides proportionally. Also skips overflow between cluster tiers, which a division strategy does not handle.
+ *
+ * <p>Skips the deliberate differences: Portolan places partially where upstream fails, and packs
+ * where upstream divides proportionally. Also skips overflow between cluster tiers, which a
+ * division strategy does not handle.
  */
 final class DivisionConformanceTest {
     private static final Set<String> STRATEGIES =
@@ -35,8 +37,11 @@ final class DivisionConformanceTest {
         Json.mapper().readTree(file.toFile()).path("cases").forEach(cases::add);
         return cases.stream()
                 .filter(testCase -> STRATEGIES.contains(testCase.path("strategy").asText()))
-                .filter(testCase -> !testCase.path("expectError").asBoolean() && !testCase.has("overflow"))
-                .map(testCase -> DynamicTest.dynamicTest(testCase.path("id").asText(), () -> check(testCase)));
+                .filter(testCase ->
+                        !testCase.path("expectError").asBoolean() && !testCase.has("overflow"))
+                .map(testCase ->
+                        DynamicTest.dynamicTest(
+                                testCase.path("id").asText(), () -> check(testCase)));
     }
 
     private static void check(JsonNode testCase) {
@@ -60,12 +65,17 @@ final class DivisionConformanceTest {
             int[] weights =
                     clusters.stream().mapToInt(cluster -> cluster.path("weight").asInt()).toArray();
             int[] caps = clusters.stream().mapToInt(cluster -> Integer.MAX_VALUE).toArray();
-            return WebsterApportionment.apportion(replicas, weights, caps, current, new int[current.length]);
+            return WebsterApportionment.apportion(
+                    replicas, weights, caps, current, new int[current.length]);
         }
         List<DivisionSlot> slots = new ArrayList<>();
         for (int i = 0; i < current.length; i++) {
             int cap = clusters.get(i).path("allocatableReplicas").asInt(Integer.MAX_VALUE);
-            slots.add(new DivisionSlot(cap, current[i], weight(testCase, clusters.get(i).path("name").asText())));
+            slots.add(
+                    new DivisionSlot(
+                            cap,
+                            current[i],
+                            weight(testCase, clusters.get(i).path("name").asText())));
         }
         return (testCase.path("strategy").asText().equals("staticWeight")
                         ? new WeightedDivision()

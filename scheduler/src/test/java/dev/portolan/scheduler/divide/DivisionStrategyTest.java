@@ -14,11 +14,17 @@ import java.util.stream.IntStream;
 
 final class DivisionStrategyTest {
     private static final List<DivisionStrategy> STRATEGIES =
-            List.of(new WeightedDivision(), new CapacityDivision(), new PackDivision(), new EvenDivision());
+            List.of(
+                    new WeightedDivision(),
+                    new CapacityDivision(),
+                    new PackDivision(),
+                    new EvenDivision());
 
     @Test
     void dividesByWeightWithinCapacity() {
-        assertThat(new WeightedDivision().divide(10, slots(new int[] {2, 100, 100}, new int[] {8, 1, 1})))
+        assertThat(
+                        new WeightedDivision()
+                                .divide(10, slots(new int[] {2, 100, 100}, new int[] {8, 1, 1})))
                 .containsExactly(2, 4, 4);
     }
 
@@ -61,7 +67,11 @@ final class DivisionStrategyTest {
 
     @Test
     void evenDivisionLeavesTheRemainderInPlace() {
-        List<DivisionSlot> slots = List.of(new DivisionSlot(9, 1, 1), new DivisionSlot(9, 2, 1), new DivisionSlot(9, 1, 1));
+        List<DivisionSlot> slots =
+                List.of(
+                        new DivisionSlot(9, 1, 1),
+                        new DivisionSlot(9, 2, 1),
+                        new DivisionSlot(9, 1, 1));
 
         assertThat(new EvenDivision().divide(4, slots)).containsExactly(1, 2, 1);
     }
@@ -78,7 +88,12 @@ final class DivisionStrategyTest {
     void limitingSkewLeavesTheRemainderInPlace() {
         int[] shares = {4, 4, 9};
         ShareBounds.limitSkew(
-                shares, List.of(new DivisionSlot(9, 5, 1), new DivisionSlot(9, 6, 1), new DivisionSlot(9, 6, 1)), 1);
+                shares,
+                List.of(
+                        new DivisionSlot(9, 5, 1),
+                        new DivisionSlot(9, 6, 1),
+                        new DivisionSlot(9, 6, 1)),
+                1);
 
         assertThat(shares).containsExactly(5, 6, 6);
     }
@@ -86,7 +101,11 @@ final class DivisionStrategyTest {
     @Test
     void raisesSlotsThatAlreadyMetTheirMinimumFirst() {
         int[] shares = {1, 1, 1};
-        List<DivisionSlot> slots = List.of(new DivisionSlot(9, 1, 1), new DivisionSlot(9, 2, 1), new DivisionSlot(9, 0, 1));
+        List<DivisionSlot> slots =
+                List.of(
+                        new DivisionSlot(9, 1, 1),
+                        new DivisionSlot(9, 2, 1),
+                        new DivisionSlot(9, 0, 1));
         ShareBounds.raiseToFloors(shares, slots, new int[] {2, 2, 2}, 0);
 
         assertThat(shares).containsExactly(1, 2, 0);
@@ -137,7 +156,9 @@ final class DivisionStrategyTest {
                 int[] repeated = division.divide(replicas, occupied);
                 int[] scaledUp = division.divide(replicas + 1 + random.nextInt(5), occupied);
                 for (int i = 0; i < before.length; i++) {
-                    assertThat(repeated[i]).as("unchanged %s", occupied).isEqualTo(occupied.get(i).current());
+                    assertThat(repeated[i])
+                            .as("unchanged %s", occupied)
+                            .isEqualTo(occupied.get(i).current());
                     assertThat(scaledUp[i])
                             .as("scaled up from %s", occupied)
                             .isGreaterThanOrEqualTo(occupied.get(i).current());
@@ -149,7 +170,8 @@ final class DivisionStrategyTest {
     private static List<DivisionSlot> randomSlots(Random random) {
         return IntStream.range(0, 1 + random.nextInt(8))
                 .mapToObj(i ->
-                        new DivisionSlot(1 + random.nextInt(12), random.nextInt(8), 1 + random.nextInt(5)))
+                        new DivisionSlot(
+                                1 + random.nextInt(12), random.nextInt(8), 1 + random.nextInt(5)))
                 .toList();
     }
 
@@ -166,7 +188,8 @@ final class DivisionStrategyTest {
     @Test
     void scalesDownOntoTheFewestClustersWithoutStartingAReplica() {
         List<DivisionSlot> slots = List.of(new DivisionSlot(20, 4, 1), new DivisionSlot(20, 8, 1));
-        for (DivisionStrategy packed : List.of(new PackDivision(), new NonDisruptiveDivision(new PackDivision()))) {
+        for (DivisionStrategy packed :
+                List.of(new PackDivision(), new NonDisruptiveDivision(new PackDivision()))) {
             assertThat(packed.divide(8, slots)).containsExactly(0, 8);
             assertThat(packed.divide(5, slots)).containsExactly(0, 5);
             assertThat(packed.divide(4, slots)).containsExactly(4, 0);

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler.filter;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
@@ -25,9 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Table-driven tests of each filter's result and message for one cluster.
- */
+/** Table-driven tests of each filter's result and message for one cluster. */
 final class FilterTableTest {
     static Stream<Arguments> cases() {
         return Stream.of(
@@ -68,7 +66,8 @@ final class FilterTableTest {
                         aCluster("fra").notReadySince(TRANSITION_TIME),
                         web().requestWith(aPolicy("p").tolerating(Taint.UNREACHABLE)),
                         FilterResult.KEEP_ONLY,
-                        "fra has not been ready since 2026-01-01T00:00:00Z; existing replicas stay"),
+                        "fra has not been ready since 2026-01-01T00:00:00Z; existing replicas"
+                                + " stay"),
                 row(
                         new PrimaryVolumeFilter(),
                         aCluster("fra"),
@@ -86,7 +85,9 @@ final class FilterTableTest {
                 row(
                         new StorageClassFilter(),
                         aCluster("fra"),
-                        aStatefulSet("db").mounting("data", "fast", "8Gi").requestWith(aPolicy("p")),
+                        aStatefulSet("db")
+                                .mounting("data", "fast", "8Gi")
+                                .requestWith(aPolicy("p")),
                         FilterResult.KEEP_ONLY,
                         "volume data needs storage class fast; fra maps {} and offers []"),
                 row(
@@ -98,7 +99,9 @@ final class FilterTableTest {
                 row(
                         new StorageClassFilter(),
                         aCluster("fra").withStorageClass("fast", "gp3"),
-                        aStatefulSet("db").mounting("data", "fast", "8Gi").requestWith(aPolicy("p")),
+                        aStatefulSet("db")
+                                .mounting("data", "fast", "8Gi")
+                                .requestWith(aPolicy("p")),
                         FilterResult.ALLOW,
                         ""),
                 row(
@@ -106,7 +109,8 @@ final class FilterTableTest {
                         aCluster("fra").withLatency(90, "lon"),
                         web().requestWith(aPolicy("p").withClientsAt("lon", 1).withMaxLatency(50)),
                         FilterResult.EVICT,
-                        "fra is 90.0 ms from the clients (weighted mean); PlacementPolicy shop/p allows 50.0 ms"),
+                        "fra is 90.0 ms from the clients (weighted mean); PlacementPolicy shop/p"
+                                + " allows 50.0 ms"),
                 row(
                         new LatencyFilter(),
                         aCluster("fra"),
@@ -130,7 +134,12 @@ final class FilterTableTest {
             FilterResult result,
             String refusal) {
         FleetView view = aFleet(cluster, aCluster("lon")).build();
-        SchedulingContext context = new SchedulingContext(new FleetIndex(view.members()), view, request, TRANSITION_TIME.plusSeconds(600));
+        SchedulingContext context =
+                new SchedulingContext(
+                        new FleetIndex(view.members()),
+                        view,
+                        request,
+                        TRANSITION_TIME.plusSeconds(600));
 
         assertThat(FilterResults.evaluate(context, List.of(filter)).get(0)).isEqualTo(result);
         if (result != FilterResult.ALLOW) {

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler.filter;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aConfigMap;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -28,7 +28,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Table-driven tests of the workload affinity and anti-affinity filters. {@code dub} and {@code lon} share a region; {@code dub} and {@code fra} share a provider. Each row gives all three results and the message for {@code fra}.
+ * Table-driven tests of the workload affinity and anti-affinity filters. {@code dub} and {@code
+ * lon} share a region; {@code dub} and {@code fra} share a provider. Each row gives all three
+ * results and the message for {@code fra}.
  */
 final class WorkloadAffinityTableTest {
     private static final String DRAINED = "drained";
@@ -96,7 +98,8 @@ final class WorkloadAffinityTableTest {
                                 + " deployment/db runs on lon"),
                 row(
                         "does not follow a workload that must follow this one",
-                        fleet().withWorkload("db", "PlacementPolicy shop/db", true, List.of(), "lon"),
+                        fleet().withWorkload(
+                                        "db", "PlacementPolicy shop/db", true, List.of(), "lon"),
                         web().placedOn("fra", 1),
                         policy().withAffinity("db", "cluster"),
                         "dub keep_only, fra keep_only, lon allow",
@@ -120,14 +123,16 @@ final class WorkloadAffinityTableTest {
                                 + " shop/p requires; deployment/db runs on dub"),
                 row(
                         "workloads of one policy leave a deselected cluster together",
-                        fleet().withWorkload("web", "PlacementPolicy shop/p", true, List.of(), "fra"),
+                        fleet().withWorkload(
+                                        "web", "PlacementPolicy shop/p", true, List.of(), "fra"),
                         aDeployment("web").placedOn("fra", 1),
                         policy().withAffinity("web", "cluster").onClusters("dub", "lon"),
                         "dub allow, fra evict, lon allow",
                         "PlacementPolicy shop/p names only [dub, lon]"),
                 row(
                         "stays bound to a workload that another policy keeps in place",
-                        fleet().withWorkload("web", "PlacementPolicy shop/q", false, List.of(), "fra"),
+                        fleet().withWorkload(
+                                        "web", "PlacementPolicy shop/q", false, List.of(), "fra"),
                         aDeployment("web"),
                         policy().withAffinity("web", "cluster").onClusters("dub", "lon"),
                         "dub evict, fra evict, lon evict",
@@ -149,21 +154,24 @@ final class WorkloadAffinityTableTest {
                         web(),
                         policy().withAntiAffinity("batch", "cluster"),
                         "dub allow, fra evict, lon allow",
-                        "deployment/batch runs on fra, which violates the anti-affinity of PlacementPolicy shop/p"),
+                        "deployment/batch runs on fra, which violates the anti-affinity of"
+                                + " PlacementPolicy shop/p"),
                 row(
                         "rejects the matching workload's whole provider",
                         fleet().withWorkload("batch", "dub"),
                         web(),
                         policy().withAntiAffinity("batch", "provider"),
                         "dub evict, fra evict, lon allow",
-                        "deployment/batch runs on dub, in the same provider as fra, which violates the anti-affinity of PlacementPolicy shop/p"),
+                        "deployment/batch runs on dub, in the same provider as fra, which violates"
+                                + " the anti-affinity of PlacementPolicy shop/p"),
                 row(
                         "another workload's anti-affinity blocks only new replicas",
                         fleet().withAntiAffineWorkload("bank", "cluster", "fra"),
                         web().placedOn("fra", 1),
                         policy(),
                         "dub allow, fra keep_only, lon allow",
-                        "deployment/bank runs on fra, and the anti-affinity of PlacementPolicy shop/bank excludes this workload"),
+                        "deployment/bank runs on fra, and the anti-affinity of PlacementPolicy"
+                                + " shop/bank excludes this workload"),
                 row(
                         "ignores workloads that do not match",
                         fleet().withWorkload("db", "fra"),
@@ -190,7 +198,12 @@ final class WorkloadAffinityTableTest {
             String expected,
             String fraMessage) {
         FleetView view = fleet.build();
-        SchedulingContext context = new SchedulingContext(new FleetIndex(view.members()), view, workload.requestWith(policy), TRANSITION_TIME);
+        SchedulingContext context =
+                new SchedulingContext(
+                        new FleetIndex(view.members()),
+                        view,
+                        workload.requestWith(policy),
+                        TRANSITION_TIME);
         FilterResults results =
                 FilterResults.evaluate(
                         context,
@@ -205,11 +218,14 @@ final class WorkloadAffinityTableTest {
                                 .mapToObj(c ->
                                         context.member(c).name()
                                                 + " "
-                                                + results.get(c).toString().toLowerCase(Locale.ROOT))
+                                                + results.get(c)
+                                                        .toString()
+                                                        .toLowerCase(Locale.ROOT))
                                 .collect(Collectors.joining(", ")))
                 .isEqualTo(expected);
         ClusterFilter rejectedBy = results.rejectedBy(1);
-        assertThat(rejectedBy == null ? "" : rejectedBy.explainRejection(context, 1)).isEqualTo(fraMessage);
+        assertThat(rejectedBy == null ? "" : rejectedBy.explainRejection(context, 1))
+                .isEqualTo(fraMessage);
     }
 
     private static Arguments row(

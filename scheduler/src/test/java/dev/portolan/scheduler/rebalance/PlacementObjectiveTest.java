@@ -1,7 +1,7 @@
 package dev.portolan.scheduler.rebalance;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -40,8 +40,7 @@ class PlacementObjectiveTest {
 
     @ParameterizedTest(name = "{0}: {2} has {3} violations")
     @MethodSource
-    void countsRuleViolations(
-            String rule, PolicyFixture policy, String shares, long violations) {
+    void countsRuleViolations(String rule, PolicyFixture policy, String shares, long violations) {
         int[] replicas = Arrays.stream(shares.split(" ")).mapToInt(Integer::parseInt).toArray();
         PlacementRequest request =
                 aDeployment("web").withReplicas(Arrays.stream(replicas).sum()).requestWith(policy);
@@ -64,13 +63,19 @@ class PlacementObjectiveTest {
                 Arguments.of("even", even(), "1 1 1 1", 0),
                 Arguments.of("even", even(), "2 1 1 1", 0),
                 Arguments.of("even", even(), "3 1 0 1", 2),
-                Arguments.of("even in two", even().withMinClusters(2).withMaxClusters(2), "3 0 0 2", 0),
-                Arguments.of("even in two", even().withMinClusters(2).withMaxClusters(2), "4 0 0 1", 2),
-                Arguments.of("even in two", even().withMinClusters(2).withMaxClusters(2), "5 0 0 0", 5),
+                Arguments.of(
+                        "even in two", even().withMinClusters(2).withMaxClusters(2), "3 0 0 2", 0),
+                Arguments.of(
+                        "even in two", even().withMinClusters(2).withMaxClusters(2), "4 0 0 1", 2),
+                Arguments.of(
+                        "even in two", even().withMinClusters(2).withMaxClusters(2), "5 0 0 0", 5),
                 Arguments.of("limits", packed().withReplicaLimits(2, 3), "4 0 0 0", 1),
                 Arguments.of("limits", packed().withReplicaLimits(2, 3), "3 1 0 0", 2),
                 Arguments.of(
-                        "groups", packed().withClusterGroup("own", "a").withClusterGroup("cloud", "c"), "0 0 3 0", 3),
+                        "groups",
+                        packed().withClusterGroup("own", "a").withClusterGroup("cloud", "c"),
+                        "0 0 3 0",
+                        3),
                 Arguments.of("affinity", packed().onClusters("a"), "1 0 0 0", 0));
     }
 
@@ -78,7 +83,8 @@ class PlacementObjectiveTest {
         return aPolicy("packed").dividing(Division.Pack);
     }
 
-    private static PolicyFixture packed(String topologyKey, int minGroups, int maxGroups, int skew) {
+    private static PolicyFixture packed(
+            String topologyKey, int minGroups, int maxGroups, int skew) {
         return packed().withSpread(topologyKey, minGroups, maxGroups, skew);
     }
 
@@ -89,7 +95,8 @@ class PlacementObjectiveTest {
     @Test
     void comparesUnplacedReplicasThenViolationsThenCost() {
         assertThat(new ObjectiveValue(0, 9, 0).isBetterThan(new ObjectiveValue(1, 0, 0))).isTrue();
-        assertThat(new ObjectiveValue(0, 0, 1e9).isBetterThan(new ObjectiveValue(0, 1, 0))).isTrue();
+        assertThat(new ObjectiveValue(0, 0, 1e9).isBetterThan(new ObjectiveValue(0, 1, 0)))
+                .isTrue();
         assertThat(new ObjectiveValue(0, 0, 1).isBetterThan(new ObjectiveValue(0, 0, 2))).isTrue();
         assertThat(new ObjectiveValue(0, 0, 2).isBetterThan(new ObjectiveValue(0, 0, 2))).isFalse();
     }
@@ -124,7 +131,8 @@ class PlacementObjectiveTest {
         PlacementRequest duplicated = aDeployment("everywhere").requestWith(aPolicy("all"));
         PlacementRequest weighted =
                 aDeployment("fixed")
-                        .requestWith(aPolicy("weighed").dividing(Division.Weighted).withWeights(1, "a"));
+                        .requestWith(
+                                aPolicy("weighed").dividing(Division.Weighted).withWeights(1, "a"));
 
         assertThat(duplicated.policy().spec().replicas().mode())
                 .isEqualTo(ReplicaRule.Mode.Duplicate);

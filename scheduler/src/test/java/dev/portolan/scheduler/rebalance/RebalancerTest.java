@@ -1,7 +1,7 @@
 package dev.portolan.scheduler.rebalance;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
@@ -16,8 +16,8 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.rebalance.RebalanceBudget;
-import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.scheduler.SchedulerProfile;
 
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,10 @@ class RebalancerTest {
                 propose(
                         twoClustersApart(200),
                         RebalanceBudget.UNLIMITED,
-                        aDeployment("web").withReplicas(3).placedOn("b", 3).requestWith(clientsAtA()));
+                        aDeployment("web")
+                                .withReplicas(3)
+                                .placedOn("b", 3)
+                                .requestWith(clientsAtA()));
 
         assertThat(proposal.moves()).hasSize(1);
         ReplicaMove move = proposal.moves().getFirst();
@@ -58,7 +61,10 @@ class RebalancerTest {
                 propose(
                         twoClustersApart(10),
                         RebalanceBudget.UNLIMITED,
-                        aDeployment("web").withReplicas(3).placedOn("b", 3).requestWith(clientsAtA()));
+                        aDeployment("web")
+                                .withReplicas(3)
+                                .placedOn("b", 3)
+                                .requestWith(clientsAtA()));
 
         assertThat(proposal.moves()).isEmpty();
         assertThat(proposal.after()).isEqualTo(proposal.before());
@@ -70,7 +76,10 @@ class RebalancerTest {
                 propose(
                         twoClustersApart(200),
                         RebalanceBudget.UNLIMITED,
-                        aDeployment("db").withPrimaryOn("b").placedOn("b", 1).requestWith(clientsAtA()));
+                        aDeployment("db")
+                                .withPrimaryOn("b")
+                                .placedOn("b", 1)
+                                .requestWith(clientsAtA()));
 
         assertThat(proposal.moves()).isEmpty();
     }
@@ -82,8 +91,14 @@ class RebalancerTest {
                 propose(
                         twoClustersApart(20),
                         RebalanceBudget.UNLIMITED,
-                        aDeployment("one").requesting("8", "1Gi").placedOn("a", 1).requestWith(packed()),
-                        aDeployment("two").requesting("8", "1Gi").placedOn("b", 1).requestWith(packed()),
+                        aDeployment("one")
+                                .requesting("8", "1Gi")
+                                .placedOn("a", 1)
+                                .requestWith(packed()),
+                        aDeployment("two")
+                                .requesting("8", "1Gi")
+                                .placedOn("b", 1)
+                                .requestWith(packed()),
                         aDeployment("large").requesting("12", "1Gi").requestWith(packed()));
 
         assertThat(proposal.before().unplaced()).isEqualTo(1);
@@ -99,7 +114,10 @@ class RebalancerTest {
                 propose(
                         twoClustersApart(200),
                         new RebalanceBudget(2, 3),
-                        aDeployment("web").withReplicas(9).placedOn("b", 9).requestWith(clientsAtA()));
+                        aDeployment("web")
+                                .withReplicas(9)
+                                .placedOn("b", 9)
+                                .requestWith(clientsAtA()));
 
         assertThat(proposal.waves())
                 .allSatisfy(wave ->
@@ -117,7 +135,10 @@ class RebalancerTest {
         for (long seed = 1; seed <= 40; seed++) {
             Random random = new Random(seed * 7919);
             FleetFixture fleet = aFleet(aCluster("a"), aCluster("b"), aCluster("c"), aCluster("d"));
-            fleet.withRtt("a", "b", 20).withRtt("a", "c", 90).withRtt("b", "c", 60).withRtt("a", "d", 150);
+            fleet.withRtt("a", "b", 20)
+                    .withRtt("a", "c", 90)
+                    .withRtt("b", "c", 60)
+                    .withRtt("a", "d", 150);
             List<PlacementRequest> requests = new ArrayList<>();
             for (int w = 0; w < 8; w++) {
                 String currentCluster = "" + (char) ('a' + random.nextInt(4));
@@ -150,10 +171,9 @@ class RebalancerTest {
         }
     }
 
-    /**
- * During a wave, a moving replica occupies both its source and its target.
- */
-    private static void assertWithinCapacity(long seed, List<PlacementRequest> requests, RebalanceProposal proposal) {
+    /** During a wave, a moving replica occupies both its source and its target. */
+    private static void assertWithinCapacity(
+            long seed, List<PlacementRequest> requests, RebalanceProposal proposal) {
         Map<String, ResourceVector> used = new HashMap<>();
         Map<String, ResourceVector> podRequests = new HashMap<>();
         for (PlacementRequest request : requests) {
@@ -171,7 +191,8 @@ class RebalancerTest {
         }
         for (List<ReplicaMove> wave : proposal.waves()) {
             for (ReplicaMove move : wave) {
-                ResourceVector moved = podRequests.get(move.workload().name()).times(move.replicas());
+                ResourceVector moved =
+                        podRequests.get(move.workload().name()).times(move.replicas());
                 used.merge(move.to().value(), moved, ResourceVector::plus);
             }
             used.forEach((cluster, sum) ->
@@ -179,7 +200,8 @@ class RebalancerTest {
                             .as("seed %d, cluster %s", seed, cluster)
                             .isLessThanOrEqualTo(16_000));
             for (ReplicaMove move : wave) {
-                ResourceVector moved = podRequests.get(move.workload().name()).times(move.replicas());
+                ResourceVector moved =
+                        podRequests.get(move.workload().name()).times(move.replicas());
                 move.from()
                         .ifPresent(from ->
                                 used.computeIfPresent(

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler.score;
 
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aConfigMap;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.stream.Stream;
 
 /**
- * Tests of preferred workload affinity. {@code cache} runs on {@code fra} and {@code batch} on {@code lon}; {@code dub} shares a region with {@code lon}.
+ * Tests of preferred workload affinity. {@code cache} runs on {@code fra} and {@code batch} on
+ * {@code lon}; {@code dub} shares a region with {@code lon}.
  */
 final class WorkloadAffinityScorerTest {
     private final ClusterScorer scorer = new WorkloadAffinityScorer();
@@ -53,7 +54,8 @@ final class WorkloadAffinityScorerTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void scoresTheWeightedFractionOfSatisfiedTerms(PolicyFixture policy, double[] values, String detail) {
+    void scoresTheWeightedFractionOfSatisfiedTerms(
+            PolicyFixture policy, double[] values, String detail) {
         FleetView view =
                 aFleet(
                                 aCluster("dub").inRegion("aws", "west"),
@@ -63,16 +65,23 @@ final class WorkloadAffinityScorerTest {
                         .withWorkload("cache", "fra")
                         .build();
         SchedulingContext context =
-                new SchedulingContext(new FleetIndex(view.members()), view, aDeployment("web").requestWith(policy), TRANSITION_TIME);
+                new SchedulingContext(
+                        new FleetIndex(view.members()),
+                        view,
+                        aDeployment("web").requestWith(policy),
+                        TRANSITION_TIME);
 
-        assertThat(scorer.score(context, new int[] {0, 1, 2})).containsExactly(values, within(1e-9));
+        assertThat(scorer.score(context, new int[] {0, 1, 2}))
+                .containsExactly(values, within(1e-9));
         assertThat(scorer.explain(context, 1)).isEqualTo(detail);
     }
 
     @Test
     void weightSumsTheTermsAndIsZeroWithoutTermsOrPods() {
         PolicyFixture policy =
-                aPolicy("p").withPreferredAffinity(50, "a", "cluster").withPreferredAntiAffinity(25, "b", "cluster");
+                aPolicy("p")
+                        .withPreferredAffinity(50, "a", "cluster")
+                        .withPreferredAntiAffinity(25, "b", "cluster");
 
         assertThat(scorer.weight(aDeployment("web").requestWith(policy))).isEqualTo(1.5);
         assertThat(scorer.weight(aDeployment("web").requestWith(aPolicy("p")))).isZero();

@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The initial objects of a simulated member cluster: namespaces, nodes, storage classes and their capacities.
+ * The initial objects of a simulated member cluster: namespaces, nodes, storage classes and their
+ * capacities.
  */
 public final class BootstrapObjects {
     private static final List<String> NAMESPACES =
@@ -23,13 +24,15 @@ public final class BootstrapObjects {
     private BootstrapObjects() {}
 
     /**
- * Returns the writes that create the objects.
- * @param kubernetesVersion the version that the kubelets report, such as {@code v1.32.5}
- */
+     * Returns the writes that create the objects.
+     *
+     * @param kubernetesVersion the version that the kubelets report, such as {@code v1.32.5}
+     */
     public static List<Write> of(SimulatedMemberSpec spec, String kubernetesVersion, Instant now) {
         List<Write> writes = new ArrayList<>();
         for (String name : NAMESPACES) {
-            ObjectNode namespace = ControllerWrites.newObject("v1", "Namespace", Namespace.NONE, name, now);
+            ObjectNode namespace =
+                    ControllerWrites.newObject("v1", "Namespace", Namespace.NONE, name, now);
             namespace
                     .withObject("/metadata")
                     .putObject("labels")
@@ -52,7 +55,11 @@ public final class BootstrapObjects {
     }
 
     private static Write node(
-            SimulatedMemberSpec plan, NodeGroup group, int nodeIndex, String kubernetesVersion, Instant now) {
+            SimulatedMemberSpec plan,
+            NodeGroup group,
+            int nodeIndex,
+            String kubernetesVersion,
+            Instant now) {
         String name = plan.name() + "-node-" + nodeIndex;
         String zone = plan.zones().get(nodeIndex % plan.zones().size());
         ObjectNode node = ControllerWrites.newObject("v1", "Node", Namespace.NONE, name, now);

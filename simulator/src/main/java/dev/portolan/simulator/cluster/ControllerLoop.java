@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The controller manager of a simulated member cluster: runs all controllers in turn and executes their effects until the state converges. The caller supplies the time. Not thread-safe.
+ * The controller manager of a simulated member cluster: runs all controllers in turn and executes
+ * their effects until the state converges. The caller supplies the time. Not thread-safe.
  */
 public final class ControllerLoop {
     /**
- * A change normally converges in a few rounds. Work beyond this limit continues in the next step.
- */
+     * A change normally converges in a few rounds. Work beyond this limit continues in the next
+     * step.
+     */
     private static final int MAX_ROUNDS = 64;
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -37,9 +39,9 @@ public final class ControllerLoop {
     private boolean retryNeeded;
 
     /**
- * @param paths the location of the volumes
- * @param loadBalancerPrefix the first three octets of load balancer addresses
- */
+     * @param paths the location of the volumes
+     * @param loadBalancerPrefix the first three octets of load balancer addresses
+     */
     public ControllerLoop(
             SimulatedMemberSpec spec,
             ResourceStore store,
@@ -67,9 +69,10 @@ public final class ControllerLoop {
     }
 
     /**
- * Runs the controllers until nothing is left to do at {@code now}.
- * @return the time of the next scheduled work, if any
- */
+     * Runs the controllers until nothing is left to do at {@code now}.
+     *
+     * @return the time of the next scheduled work, if any
+     */
     public Optional<Instant> step(Instant now) {
         boolean due = requeueAt.isPresent() && !now.isBefore(requeueAt.get());
         if (!due && convergedRevision.equals(Optional.of(store.revision()))) {
@@ -82,16 +85,12 @@ public final class ControllerLoop {
         return convergedRevision.isPresent() ? requeueAt : Optional.of(now);
     }
 
-    /**
- * Marks all running pods as restarting, as after a power loss.
- */
+    /** Marks all running pods as restarting, as after a power loss. */
     public void afterPowerLoss(Instant now) {
         SimulatedKubelet.afterPowerLoss(ControllerSnapshot.of(store), now).forEach(this::write);
     }
 
-    /**
- * Runs each controller once. Each sees the writes of the previous ones.
- */
+    /** Runs each controller once. Each sees the writes of the previous ones. */
     private void runRound(Instant now) {
         Revision before = store.revision();
         boolean changed = false;
@@ -104,7 +103,8 @@ public final class ControllerLoop {
             }
             ControllerResult result = controller.reconcileAll(snapshot, now);
             changed |= execute(controller, result);
-            if (requeueAt.isEmpty() || result.requeueAt().map(requeueAt.get()::isAfter).orElse(false)) {
+            if (requeueAt.isEmpty()
+                    || result.requeueAt().map(requeueAt.get()::isAfter).orElse(false)) {
                 requeueAt = result.requeueAt().or(() -> requeueAt);
             }
         }
@@ -151,8 +151,9 @@ public final class ControllerLoop {
     }
 
     /**
- * Returns true if the write succeeded. After a conflict, the next round decides from fresh state.
- */
+     * Returns true if the write succeeded. After a conflict, the next round decides from fresh
+     * state.
+     */
     private boolean write(Write write) {
         try {
             return store.write(write) instanceof WriteOutcome.Written;

@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /**
  * The result of one pass of a simulated controller.
+ *
  * @param requeueAt the time at which to run again even if nothing changes
  */
 record ControllerResult(List<ControllerEffect> effects, Optional<Instant> requeueAt) {
@@ -16,9 +17,7 @@ record ControllerResult(List<ControllerEffect> effects, Optional<Instant> requeu
         effects = List.copyOf(effects);
     }
 
-    /**
- * Collects the effects of a pass. Not thread-safe.
- */
+    /** Collects the effects of a pass. Not thread-safe. */
     static final class Builder {
         private final List<ControllerEffect> effects = new ArrayList<>();
         private Optional<Instant> requeueAt = Optional.empty();
@@ -37,9 +36,7 @@ record ControllerResult(List<ControllerEffect> effects, Optional<Instant> requeu
             return this;
         }
 
-        /**
- * Requests another pass no later than {@code time}.
- */
+        /** Requests another pass no later than {@code time}. */
         Builder requeueAt(Instant time) {
             if (requeueAt.isEmpty() || time.isBefore(requeueAt.get())) {
                 requeueAt = Optional.of(time);

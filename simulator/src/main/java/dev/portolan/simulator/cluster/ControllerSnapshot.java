@@ -18,7 +18,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An immutable snapshot of a simulated member's objects, the input of its controllers. Resource types may be listed at slightly different revisions. Updates are conditional on the revision read, so a stale snapshot overwrites nothing.
+ * An immutable snapshot of a simulated member's objects, the input of its controllers. Resource
+ * types may be listed at slightly different revisions. Updates are conditional on the revision
+ * read, so a stale snapshot overwrites nothing.
  */
 final class ControllerSnapshot {
     private final Revision revision;
@@ -32,9 +34,7 @@ final class ControllerSnapshot {
         this.byOwner = OwnerLookup.indexByOwnerUid(objects.values());
     }
 
-    /**
- * Lists all objects in the store, at {@link #revision()} or slightly later.
- */
+    /** Lists all objects in the store, at {@link #revision()} or slightly later. */
     static ControllerSnapshot of(ResourceStore store) {
         Revision revision = store.revision();
         Map<ResourceType, SortedMap<ResourceKey, StoredObject>> objects = new HashMap<>();
@@ -48,9 +48,7 @@ final class ControllerSnapshot {
         return new ControllerSnapshot(revision, objects);
     }
 
-    /**
- * Returns the store revision at which listing began.
- */
+    /** Returns the store revision at which listing began. */
     Revision revision() {
         return revision;
     }
@@ -59,9 +57,7 @@ final class ControllerSnapshot {
         return objects.keySet();
     }
 
-    /**
- * Returns all objects of a type, sorted by key.
- */
+    /** Returns all objects of a type, sorted by key. */
     List<StoredObject> list(ResourceType type) {
         return List.copyOf(objects.getOrDefault(type, new TreeMap<>()).values());
     }
@@ -81,15 +77,13 @@ final class ControllerSnapshot {
     }
 
     /**
- * Returns the objects with an owner reference to {@code owner}, sorted by key within each type.
- */
+     * Returns the objects with an owner reference to {@code owner}, sorted by key within each type.
+     */
     List<StoredObject> ownedBy(StoredObject owner) {
         return byOwner.getOrDefault(owner.content().uid(), List.of());
     }
 
-    /**
- * Returns the objects of one type whose controller is {@code owner}.
- */
+    /** Returns the objects of one type whose controller is {@code owner}. */
     List<StoredObject> controlledBy(StoredObject owner, ResourceType type) {
         return ownedBy(owner).stream()
                 .filter(object -> object.key().type().equals(type))
@@ -97,9 +91,7 @@ final class ControllerSnapshot {
                 .toList();
     }
 
-    /**
- * Returns the UIDs of all objects.
- */
+    /** Returns the UIDs of all objects. */
     Set<String> uids() {
         Set<String> uids = new HashSet<>();
         objects.values()

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Builds the objects and store writes of the simulated controllers, with the metadata that an API server would add. Names and UIDs are derived from the input, so the results are deterministic.
+ * Builds the objects and store writes of the simulated controllers, with the metadata that an API
+ * server would add. Names and UIDs are derived from the input, so the results are deterministic.
  */
 final class ControllerWrites {
     private static final String NAME_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
@@ -28,9 +29,7 @@ final class ControllerWrites {
 
     private ControllerWrites() {}
 
-    /**
- * Returns a new object with only its type and metadata set.
- */
+    /** Returns a new object with only its type and metadata set. */
     static ObjectNode newObject(
             String apiVersion, String kind, Namespace namespace, String name, Instant now) {
         ObjectNode object = Json.mapper().createObjectNode();
@@ -47,9 +46,7 @@ final class ControllerWrites {
         return object;
     }
 
-    /**
- * Adds a controller owner reference to {@code owner}.
- */
+    /** Adds a controller owner reference to {@code owner}. */
     static void setController(ObjectNode draft, StoredObject owner) {
         draft.withObject("/metadata")
                 .withArray("ownerReferences")
@@ -62,9 +59,7 @@ final class ControllerWrites {
                 .put("blockOwnerDeletion", true);
     }
 
-    /**
- * Returns a pending pod built from the template of {@code owner}, which controls it.
- */
+    /** Returns a pending pod built from the template of {@code owner}, which controls it. */
     static ObjectNode podFromTemplate(StoredObject owner, String name, Instant now) {
         ObjectNode pod = newObject("v1", "Pod", owner.key().namespace(), name, now);
         JsonNode template = owner.content().at("spec", "template");
@@ -86,8 +81,9 @@ final class ControllerWrites {
     }
 
     /**
- * Returns an update that leaves {@code metadata.generation} unchanged, or empty if the edit is a no-op.
- */
+     * Returns an update that leaves {@code metadata.generation} unchanged, or empty if the edit is
+     * a no-op.
+     */
     static Optional<Write> update(StoredObject object, Consumer<ObjectNode> edit) {
         Document changed = object.content().edit(edit);
         return changed.equals(object.content())
@@ -96,8 +92,9 @@ final class ControllerWrites {
     }
 
     /**
- * Returns an update that increments {@code metadata.generation}, or empty if the edit is a no-op.
- */
+     * Returns an update that increments {@code metadata.generation}, or empty if the edit is a
+     * no-op.
+     */
     static Optional<Write> updateSpec(StoredObject object, Consumer<ObjectNode> edit) {
         Document changed = object.content().edit(edit);
         if (changed.equals(object.content())) {
@@ -113,8 +110,9 @@ final class ControllerWrites {
     }
 
     /**
- * Returns the write that deletes an object. Pods and objects with finalizers only get a deletion timestamp; the result is empty if they already have one.
- */
+     * Returns the write that deletes an object. Pods and objects with finalizers only get a
+     * deletion timestamp; the result is empty if they already have one.
+     */
     static Optional<Write> delete(StoredObject object, Instant now) {
         boolean graceful =
                 !object.content().items("metadata", "finalizers").isEmpty()
@@ -137,8 +135,8 @@ final class ControllerWrites {
     }
 
     /**
- * Returns a five-character suffix in the style of {@code generateName}, derived from the seed.
- */
+     * Returns a five-character suffix in the style of {@code generateName}, derived from the seed.
+     */
     static String nameSuffix(String seed) {
         var hash = new StringBuilder();
         long remaining = Integer.toUnsignedLong(crc32c(seed));
@@ -149,17 +147,13 @@ final class ControllerWrites {
         return hash.toString();
     }
 
-    /**
- * Returns the hash of a pod template, for use in names and labels.
- */
+    /** Returns the hash of a pod template, for use in names and labels. */
     static String templateHash(JsonNode template) {
         String text = template.toString();
         return nameSuffix(text) + nameSuffix(text + text.length());
     }
 
-    /**
- * Formats a time as Kubernetes does, in whole seconds.
- */
+    /** Formats a time as Kubernetes does, in whole seconds. */
     static String timestamp(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString();
     }

@@ -12,7 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The simulated DaemonSet controller: runs one pod on every node that matches the template's node selector and affinity.
+ * The simulated DaemonSet controller: runs one pod on every node that matches the template's node
+ * selector and affinity.
  */
 final class DaemonSetController implements SimulatedController {
     private static final String HASH_LABEL = "controller-revision-hash";
@@ -29,7 +30,10 @@ final class DaemonSetController implements SimulatedController {
     }
 
     private static void reconcile(
-            StoredObject daemonSet, ControllerSnapshot snapshot, Instant now, ControllerResult.Builder result) {
+            StoredObject daemonSet,
+            ControllerSnapshot snapshot,
+            Instant now,
+            ControllerResult.Builder result) {
         String hash = ControllerWrites.templateHash(daemonSet.content().at("spec", "template"));
         List<String> nodes =
                 snapshot.list(ResourceType.NODES).stream()
@@ -42,11 +46,16 @@ final class DaemonSetController implements SimulatedController {
         List<StoredObject> pods = snapshot.controlledBy(daemonSet, ResourceType.PODS);
         Map<String, StoredObject> byNode =
                 pods.stream()
-                        .collect(Collectors.toMap(PodFields::nodeName, Function.identity(), (a, b) -> a));
+                        .collect(
+                                Collectors.toMap(
+                                        PodFields::nodeName, Function.identity(), (a, b) -> a));
         for (String node : nodes) {
             if (!byNode.containsKey(node)) {
                 String name =
-                        daemonSet.key().name() + "-" + ControllerWrites.nameSuffix(daemonSet.content().uid() + node + now);
+                        daemonSet.key().name()
+                                + "-"
+                                + ControllerWrites.nameSuffix(
+                                        daemonSet.content().uid() + node + now);
                 ObjectNode pod = ControllerWrites.podFromTemplate(daemonSet, name, now);
                 pod.withObject("/spec").put("nodeName", node);
                 pod.withObject("/metadata").withObject("/labels").put(HASH_LABEL, hash);
@@ -73,7 +82,9 @@ final class DaemonSetController implements SimulatedController {
                         daemonSet,
                         root ->
                                 root.withObject("/status")
-                                        .put("observedGeneration", WorkloadCounts.generation(daemonSet))
+                                        .put(
+                                                "observedGeneration",
+                                                WorkloadCounts.generation(daemonSet))
                                         .put("desiredNumberScheduled", nodes.size())
                                         .put("currentNumberScheduled", pods.size())
                                         .put("updatedNumberScheduled", updated.size())

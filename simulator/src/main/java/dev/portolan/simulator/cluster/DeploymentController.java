@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The simulated Deployment controller: keeps one ReplicaSet per pod template. A rolling update scales the newest up within {@code maxSurge} and the others down within {@code maxUnavailable}. {@code Recreate} scales the others down first.
+ * The simulated Deployment controller: keeps one ReplicaSet per pod template. A rolling update
+ * scales the newest up within {@code maxSurge} and the others down within {@code maxUnavailable}.
+ * {@code Recreate} scales the others down first.
  */
 final class DeploymentController implements SimulatedController {
     private static final String HASH_LABEL = "pod-template-hash";
@@ -38,14 +40,25 @@ final class DeploymentController implements SimulatedController {
     }
 
     private static void reconcile(
-            StoredObject deployment, List<StoredObject> replicaSets, Instant now, ControllerResult.Builder result) {
+            StoredObject deployment,
+            List<StoredObject> replicaSets,
+            Instant now,
+            ControllerResult.Builder result) {
         String hash = ControllerWrites.templateHash(deployment.content().at("spec", "template"));
-        List<StoredObject> old = replicaSets.stream().filter(replicaSet -> !hash.equals(templateHash(replicaSet))).toList();
+        List<StoredObject> old =
+                replicaSets.stream()
+                        .filter(replicaSet -> !hash.equals(templateHash(replicaSet)))
+                        .toList();
         Optional<StoredObject> newest =
-                replicaSets.stream().filter(replicaSet -> hash.equals(templateHash(replicaSet))).findFirst();
+                replicaSets.stream()
+                        .filter(replicaSet -> hash.equals(templateHash(replicaSet)))
+                        .findFirst();
         boolean paused = deployment.content().at("spec", "paused").asBoolean();
         if (newest.isEmpty() && !paused) {
-            int initialSize = usesRecreateStrategy(deployment) && totalReplicas(old) > 0 ? 0 : initialReplicas(deployment, old);
+            int initialSize =
+                    usesRecreateStrategy(deployment) && totalReplicas(old) > 0
+                            ? 0
+                            : initialReplicas(deployment, old);
             result.write(createReplicaSet(deployment, hash, initialSize, replicaSets, now));
         } else if (newest.isPresent()) {
             RolloutSizes rollout = RolloutSizes.of(deployment, newest.get(), old);
@@ -62,7 +75,11 @@ final class DeploymentController implements SimulatedController {
     }
 
     private static Write createReplicaSet(
-            StoredObject deployment, String hash, int size, List<StoredObject> replicaSets, Instant now) {
+            StoredObject deployment,
+            String hash,
+            int size,
+            List<StoredObject> replicaSets,
+            Instant now) {
         ObjectNode replicaSet =
                 ControllerWrites.newObject(
                         "apps/v1",
@@ -75,7 +92,8 @@ final class DeploymentController implements SimulatedController {
         ObjectNode metadata = replicaSet.withObject("/metadata");
         metadata.set("labels", template.path("metadata").path("labels").deepCopy());
         metadata.withObject("/labels").put(HASH_LABEL, hash);
-        metadata.putObject("annotations").put(REVISION_ANNOTATION, Integer.toString(maxRevision(replicaSets) + 1));
+        metadata.putObject("annotations")
+                .put(REVISION_ANNOTATION, Integer.toString(maxRevision(replicaSets) + 1));
         ObjectNode spec = replicaSet.putObject("spec").put("replicas", size);
         spec.set("selector", deployment.content().at("spec", "selector").deepCopy());
         spec.withObject("/selector").withObject("/matchLabels").put(HASH_LABEL, hash);
@@ -88,23 +106,29 @@ final class DeploymentController implements SimulatedController {
     }
 
     private static Optional<Write> scale(StoredObject replicaSet, int size) {
-        return ControllerWrites.updateSpec(replicaSet, root -> root.withObject("/spec").put("replicas", size));
+        return ControllerWrites.updateSpec(
+                replicaSet, root -> root.withObject("/spec").put("replicas", size));
     }
 
-    /**
- * Deletes the oldest empty ReplicaSets beyond {@code revisionHistoryLimit}.
- */
-    private static void pruneHistory(StoredObject deployment, List<StoredObject> old, ControllerResult.Builder result) {
-        int limit = deployment.content().at("spec", "revisionHistoryLimit").asInt(DEFAULT_HISTORY_LIMIT);
+    /** Deletes the oldest empty ReplicaSets beyond {@code revisionHistoryLimit}. */
+    private static void pruneHistory(
+            StoredObject deployment, List<StoredObject> old, ControllerResult.Builder result) {
+        int limit =
+                deployment
+                        .content()
+                        .at("spec", "revisionHistoryLimit")
+                        .asInt(DEFAULT_HISTORY_LIMIT);
         List<StoredObject> idle =
                 old.stream()
                         .filter(replicaSet -> WorkloadCounts.desiredReplicas(replicaSet) == 0)
-                        .filter(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas") == 0)
+                        .filter(replicaSet ->
+                                WorkloadCounts.statusCount(replicaSet, "replicas") == 0)
                         .sorted(Comparator.comparing(StoredObject::created))
                         .toList();
         idle.stream()
                 .limit(Math.max(0, idle.size() - limit))
-                .forEach(replicaSet -> result.write(Write.delete(replicaSet.key(), replicaSet.revision())));
+                .forEach(replicaSet ->
+                        result.write(Write.delete(replicaSet.key(), replicaSet.revision())));
     }
 
     private static Optional<Write> updateStatus(
@@ -113,9 +137,18 @@ final class DeploymentController implements SimulatedController {
             List<StoredObject> replicaSets,
             Instant now) {
         int desired = WorkloadCounts.desiredReplicas(deployment);
-        int ready = replicaSets.stream().mapToInt(replicaSet -> WorkloadCounts.statusCount(replicaSet, "readyReplicas")).sum();
-        int replicas = replicaSets.stream().mapToInt(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas")).sum();
-        int updated = newest.map(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas")).orElse(0);
+        int ready =
+                replicaSets.stream()
+                        .mapToInt(replicaSet ->
+                                WorkloadCounts.statusCount(replicaSet, "readyReplicas"))
+                        .sum();
+        int replicas =
+                replicaSets.stream()
+                        .mapToInt(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas"))
+                        .sum();
+        int updated =
+                newest.map(replicaSet -> WorkloadCounts.statusCount(replicaSet, "replicas"))
+                        .orElse(0);
         boolean available = ready >= desired - maxUnavailable(deployment);
         boolean complete = updated == desired && replicas == desired && ready == desired;
         return ControllerWrites.update(
@@ -169,23 +202,29 @@ final class DeploymentController implements SimulatedController {
 
     private static int totalReplicas(List<StoredObject> replicaSets) {
         return replicaSets.stream()
-                .mapToInt(replicaSet -> Math.max(WorkloadCounts.desiredReplicas(replicaSet), WorkloadCounts.statusCount(replicaSet, "replicas")))
+                .mapToInt(replicaSet ->
+                        Math.max(
+                                WorkloadCounts.desiredReplicas(replicaSet),
+                                WorkloadCounts.statusCount(replicaSet, "replicas")))
                 .sum();
     }
 
     private static int maxRevision(List<StoredObject> replicaSets) {
         return replicaSets.stream()
                 .mapToInt(replicaSet ->
-                        Integer.parseInt(replicaSet.content().annotations().getOrDefault(REVISION_ANNOTATION, "0")))
+                        Integer.parseInt(
+                                replicaSet
+                                        .content()
+                                        .annotations()
+                                        .getOrDefault(REVISION_ANNOTATION, "0")))
                 .max()
                 .orElse(0);
     }
 
-    /**
- * The next replica counts of a Deployment's ReplicaSets.
- */
+    /** The next replica counts of a Deployment's ReplicaSets. */
     private record RolloutSizes(int newest, Map<StoredObject, Integer> old) {
-        static RolloutSizes of(StoredObject deployment, StoredObject newest, List<StoredObject> old) {
+        static RolloutSizes of(
+                StoredObject deployment, StoredObject newest, List<StoredObject> old) {
             int desired = WorkloadCounts.desiredReplicas(deployment);
             int size = WorkloadCounts.desiredReplicas(newest);
             int newSize;
@@ -194,7 +233,8 @@ final class DeploymentController implements SimulatedController {
             } else if (usesRecreateStrategy(deployment)) {
                 newSize = totalReplicas(old) > 0 ? size : desired;
             } else {
-                long surgeBudget = desired + (long) maxSurge(deployment) - size - totalReplicas(old);
+                long surgeBudget =
+                        desired + (long) maxSurge(deployment) - size - totalReplicas(old);
                 newSize = Math.clamp(size + surgeBudget, size, desired);
             }
             return new RolloutSizes(newSize, scaleDownOld(deployment, newest, old));
@@ -209,7 +249,9 @@ final class DeploymentController implements SimulatedController {
             int removableReady =
                     usesRecreateStrategy(deployment)
                             ? Integer.MAX_VALUE
-                            : ready - (WorkloadCounts.desiredReplicas(deployment) - maxUnavailable(deployment));
+                            : ready
+                                    - (WorkloadCounts.desiredReplicas(deployment)
+                                            - maxUnavailable(deployment));
             Map<StoredObject, Integer> sizes = new LinkedHashMap<>();
             for (StoredObject replicaSet : old) {
                 int size = WorkloadCounts.desiredReplicas(replicaSet);
@@ -222,10 +264,12 @@ final class DeploymentController implements SimulatedController {
         }
 
         /**
- * Returns the number of ready pods, excluding those that a pending scale-down will remove.
- */
+         * Returns the number of ready pods, excluding those that a pending scale-down will remove.
+         */
         private static int retainedReadyReplicas(StoredObject replicaSet) {
-            return Math.min(WorkloadCounts.desiredReplicas(replicaSet), WorkloadCounts.statusCount(replicaSet, "readyReplicas"));
+            return Math.min(
+                    WorkloadCounts.desiredReplicas(replicaSet),
+                    WorkloadCounts.statusCount(replicaSet, "readyReplicas"));
         }
     }
 }

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The simulated EndpointSlice controller. For each Service with a selector, publishes the matching pods that have an IP, with their ready, serving and terminating conditions. Leaves slices of other managers unchanged.
+ * The simulated EndpointSlice controller. For each Service with a selector, publishes the matching
+ * pods that have an IP, with their ready, serving and terminating conditions. Leaves slices of
+ * other managers unchanged.
  */
 final class EndpointSliceController implements SimulatedController {
     static final String SERVICE_LABEL = "kubernetes.io/service-name";
@@ -37,7 +39,8 @@ final class EndpointSliceController implements SimulatedController {
                                 node.key().name(),
                                 node.content().labels().getOrDefault(ZONE_LABEL, "")));
         for (StoredObject service : snapshot.list(ResourceType.SERVICES)) {
-            if (!ControllerWrites.isTerminating(service) && !service.content().at("spec", "selector").isEmpty()) {
+            if (!ControllerWrites.isTerminating(service)
+                    && !service.content().at("spec", "selector").isEmpty()) {
                 reconcile(service, snapshot, zoneByNode, now, result);
             }
         }
@@ -56,18 +59,26 @@ final class EndpointSliceController implements SimulatedController {
                 snapshot.listInNamespace(ResourceType.PODS, namespace).stream()
                         .filter(pod ->
                                 pod.content().labels().entrySet().containsAll(selector.entrySet()))
-                        .filter(pod -> !PodFields.podIp(pod).isEmpty() && !PodFields.isTerminal(pod))
+                        .filter(pod ->
+                                !PodFields.podIp(pod).isEmpty() && !PodFields.isTerminal(pod))
                         .toList();
-        int sliceCount = Math.max(1, (pods.size() + MAX_ENDPOINTS_PER_SLICE - 1) / MAX_ENDPOINTS_PER_SLICE);
+        int sliceCount =
+                Math.max(1, (pods.size() + MAX_ENDPOINTS_PER_SLICE - 1) / MAX_ENDPOINTS_PER_SLICE);
         for (int i = 0; i < sliceCount; i++) {
             List<StoredObject> slicePods =
-                    pods.subList(i * MAX_ENDPOINTS_PER_SLICE, Math.min(pods.size(), (i + 1) * MAX_ENDPOINTS_PER_SLICE));
+                    pods.subList(
+                            i * MAX_ENDPOINTS_PER_SLICE,
+                            Math.min(pods.size(), (i + 1) * MAX_ENDPOINTS_PER_SLICE));
             String name =
-                    service.key().name() + "-" + ControllerWrites.nameSuffix(service.content().uid() + "/" + i);
+                    service.key().name()
+                            + "-"
+                            + ControllerWrites.nameSuffix(service.content().uid() + "/" + i);
             Optional<StoredObject> slice =
                     snapshot.get(ResourceType.ENDPOINT_SLICES, namespace, name);
             if (slice.isPresent()) {
-                result.write(ControllerWrites.update(slice.get(), root -> fill(root, service, slicePods, zoneByNode)));
+                result.write(
+                        ControllerWrites.update(
+                                slice.get(), root -> fill(root, service, slicePods, zoneByNode)));
             } else {
                 result.write(create(service, name, slicePods, zoneByNode, now));
             }
@@ -114,11 +125,14 @@ final class EndpointSliceController implements SimulatedController {
         if (service.content().text("spec", "clusterIP").equals("None")) {
             labels.put("service.kubernetes.io/headless", "");
         }
-        boolean publishNotReady = service.content().at("spec", "publishNotReadyAddresses").asBoolean();
+        boolean publishNotReady =
+                service.content().at("spec", "publishNotReadyAddresses").asBoolean();
         ArrayNode endpoints = slice.putArray("endpoints");
         pods.forEach(pod -> endpoints.add(endpoint(service, pod, zoneByNode, publishNotReady)));
         ArrayNode ports = slice.putArray("ports");
-        service.content().items("spec", "ports").forEach(port -> addResolvedPort(port, pods, ports));
+        service.content()
+                .items("spec", "ports")
+                .forEach(port -> addResolvedPort(port, pods, ports));
     }
 
     private static ObjectNode endpoint(
@@ -149,8 +163,9 @@ final class EndpointSliceController implements SimulatedController {
     }
 
     /**
- * Adds a Service port with its target resolved. A named target is looked up in the first pod that declares it.
- */
+     * Adds a Service port with its target resolved. A named target is looked up in the first pod
+     * that declares it.
+     */
     private static void addResolvedPort(JsonNode port, List<StoredObject> pods, ArrayNode ports) {
         JsonNode target = port.path("targetPort");
         Optional<Integer> number =

@@ -9,7 +9,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The simulated Job controller: runs up to {@code parallelism} pods until {@code completions} have succeeded.
+ * The simulated Job controller: runs up to {@code parallelism} pods until {@code completions} have
+ * succeeded.
  */
 final class JobController implements SimulatedController {
     @Override
@@ -28,7 +29,10 @@ final class JobController implements SimulatedController {
     }
 
     private static void reconcile(
-            StoredObject job, List<StoredObject> pods, Instant now, ControllerResult.Builder result) {
+            StoredObject job,
+            List<StoredObject> pods,
+            Instant now,
+            ControllerResult.Builder result) {
         int parallelism = job.content().at("spec", "parallelism").asInt(1);
         int completions = job.content().at("spec", "completions").asInt(parallelism);
         boolean suspended = job.content().at("spec", "suspend").asBoolean();
@@ -37,7 +41,10 @@ final class JobController implements SimulatedController {
         List<StoredObject> active = pods.stream().filter(PodFields::isActive).toList();
         int desiredActive = suspended ? 0 : Math.min(parallelism, completions - succeeded);
         for (int i = active.size(); i < desiredActive; i++) {
-            String name = job.key().name() + "-" + ControllerWrites.nameSuffix(job.content().uid() + now + i);
+            String name =
+                    job.key().name()
+                            + "-"
+                            + ControllerWrites.nameSuffix(job.content().uid() + now + i);
             ObjectNode pod = ControllerWrites.podFromTemplate(job, name, now);
             pod.withObject("/metadata")
                     .withObject("/labels")
@@ -59,7 +66,8 @@ final class JobController implements SimulatedController {
                             }
                             status.put("active", complete ? 0 : Math.max(0, desiredActive));
                             status.put(
-                                    "ready", (int) active.stream().filter(PodFields::isReady).count());
+                                    "ready",
+                                    (int) active.stream().filter(PodFields::isReady).count());
                             status.put("succeeded", succeeded);
                             if (complete) {
                                 status.put("completionTime", ControllerWrites.timestamp(now));

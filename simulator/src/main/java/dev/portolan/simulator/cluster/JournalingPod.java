@@ -12,27 +12,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A running simulated pod that is annotated to append a journal to one of its volumes, as a database would.
+ * A running simulated pod that is annotated to append a journal to one of its volumes, as a
+ * database would.
+ *
  * @param uid the pod's UID
  * @param claim the claim that backs the volume
  * @param interval the time between lines
  */
 public record JournalingPod(String uid, Namespace namespace, String claim, Duration interval) {
-    /**
- * The annotation that names the volume or claim template to write to.
- */
+    /** The annotation that names the volume or claim template to write to. */
     public static final String VOLUME_ANNOTATION = "simulator.portolan.dev/journal";
 
     /**
- * The annotation that sets the milliseconds between lines. The default is {@link #DEFAULT_INTERVAL}.
- */
+     * The annotation that sets the milliseconds between lines. The default is {@link
+     * #DEFAULT_INTERVAL}.
+     */
     public static final String INTERVAL_ANNOTATION = "simulator.portolan.dev/journal-interval-ms";
 
     static final Duration DEFAULT_INTERVAL = Duration.ofMillis(50);
 
-    /**
- * Returns all journaling pods in a member's store.
- */
+    /** Returns all journaling pods in a member's store. */
     public static List<JournalingPod> listFrom(ResourceStore store) {
         return store.list(ResourceType.PODS, Namespace.NONE, ReadConsistency.LOCAL).items().stream()
                 .filter(pod -> PodFields.isRunning(pod) && PodFields.isActive(pod))
@@ -42,7 +41,8 @@ public record JournalingPod(String uid, Namespace namespace, String claim, Durat
 
     private static Optional<JournalingPod> of(StoredObject pod) {
         Map<String, String> annotations = pod.content().annotations();
-        String claim = PodFields.claimsByVolume(pod).get(annotations.getOrDefault(VOLUME_ANNOTATION, ""));
+        String claim =
+                PodFields.claimsByVolume(pod).get(annotations.getOrDefault(VOLUME_ANNOTATION, ""));
         if (claim == null) {
             return Optional.empty();
         }

@@ -10,9 +10,7 @@ import dev.portolan.model.resource.Write;
 import java.util.Iterator;
 import java.util.Optional;
 
-/**
- * Reads and edits {@code metadata.finalizers} for the simulated controllers.
- */
+/** Reads and edits {@code metadata.finalizers} for the simulated controllers. */
 final class ObjectFinalizers {
     static final String FOREGROUND = "foregroundDeletion";
     static final String ORPHAN = "orphan";
@@ -35,8 +33,9 @@ final class ObjectFinalizers {
     }
 
     /**
- * Returns the write that removes a finalizer. Removing the last one from a terminating object deletes the object.
- */
+     * Returns the write that removes a finalizer. Removing the last one from a terminating object
+     * deletes the object.
+     */
     static Optional<Write> remove(StoredObject object, String finalizer) {
         boolean isLast =
                 object.content().items("metadata", "finalizers").stream()

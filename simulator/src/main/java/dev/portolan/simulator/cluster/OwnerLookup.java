@@ -12,15 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/**
- * Queries on {@code metadata.ownerReferences} for the simulated controllers.
- */
+/** Queries on {@code metadata.ownerReferences} for the simulated controllers. */
 final class OwnerLookup {
     private OwnerLookup() {}
 
-    /**
- * Returns an object's owner references.
- */
+    /** Returns an object's owner references. */
     static List<JsonNode> of(StoredObject object) {
         return object.content().items("metadata", "ownerReferences");
     }

@@ -5,12 +5,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Pauses and resumes the threads of a simulated member cluster, like SIGSTOP and SIGCONT. Threads do their work in steps; a pause lets the steps in flight finish and blocks new ones. Clocks keep running. Thread-safe.
+ * Pauses and resumes the threads of a simulated member cluster, like SIGSTOP and SIGCONT. Threads
+ * do their work in steps; a pause lets the steps in flight finish and blocks new ones. Clocks keep
+ * running. Thread-safe.
  */
 public final class PauseLock {
-    /**
- * The maximum time that a pause waits for steps in flight.
- */
+    /** The maximum time that a pause waits for steps in flight. */
     private static final Duration PAUSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -27,9 +27,7 @@ public final class PauseLock {
         }
     }
 
-    /**
- * Blocks while the member is paused.
- */
+    /** Blocks while the member is paused. */
     public void awaitRunning() throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -41,9 +39,7 @@ public final class PauseLock {
         }
     }
 
-    /**
- * Waits until the member is running, then runs one step.
- */
+    /** Waits until the member is running, then runs one step. */
     public void runStep(Runnable step) throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -68,9 +64,10 @@ public final class PauseLock {
     }
 
     /**
- * Blocks new steps and waits for those in flight.
- * @return false if some are still running after the timeout
- */
+     * Blocks new steps and waits for those in flight.
+     *
+     * @return false if some are still running after the timeout
+     */
     public boolean pause() throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -85,9 +82,7 @@ public final class PauseLock {
         }
     }
 
-    /**
- * Unblocks the waiting steps.
- */
+    /** Unblocks the waiting steps. */
     public void resume() {
         lock.lock();
         try {

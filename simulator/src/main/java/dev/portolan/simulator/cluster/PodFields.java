@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Accessors for pod fields and status conditions, shared by the simulated controllers.
- */
+/** Accessors for pod fields and status conditions, shared by the simulated controllers. */
 final class PodFields {
     private static final ResourceVector ONE_POD = ResourceVector.parse(Map.of("pods", "1"));
 
@@ -33,9 +31,7 @@ final class PodFields {
         return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
     }
 
-    /**
- * Returns true if the pod counts as a replica: it has not finished and is not terminating.
- */
+    /** Returns true if the pod counts as a replica: it has not finished and is not terminating. */
     static boolean isActive(StoredObject pod) {
         return !isTerminal(pod) && !ControllerWrites.isTerminating(pod);
     }
@@ -60,9 +56,7 @@ final class PodFields {
         return pod.content().text("status", "podIP");
     }
 
-    /**
- * Returns the status of a condition, or an empty string if the object lacks it.
- */
+    /** Returns the status of a condition, or an empty string if the object lacks it. */
     static String conditionStatus(Document object, String type) {
         for (JsonNode condition : object.items("status", "conditions")) {
             if (condition.path("type").asText().equals(type)) {
@@ -73,8 +67,9 @@ final class PodFields {
     }
 
     /**
- * Adds or updates a condition. {@code lastTransitionTime} changes only with the status, so repeating a call causes no write.
- */
+     * Adds or updates a condition. {@code lastTransitionTime} changes only with the status, so
+     * repeating a call causes no write.
+     */
     static void setCondition(
             ObjectNode status,
             String type,
@@ -101,8 +96,9 @@ final class PodFields {
     }
 
     /**
- * Returns a pod's effective requests: the greater of the containers' sum and the largest init container, plus the overhead and one pod slot.
- */
+     * Returns a pod's effective requests: the greater of the containers' sum and the largest init
+     * container, plus the overhead and one pod slot.
+     */
     static ResourceVector requests(Document pod) {
         ResourceVector sum = ResourceVector.ZERO;
         for (JsonNode container : pod.items("spec", "containers")) {
@@ -114,9 +110,7 @@ final class PodFields {
         return sum.plus(parseResources(pod.at("spec", "overhead"))).plus(ONE_POD);
     }
 
-    /**
- * Returns the names of the claims that a pod mounts, by volume name.
- */
+    /** Returns the names of the claims that a pod mounts, by volume name. */
     static Map<String, String> claimsByVolume(StoredObject pod) {
         Map<String, String> claims = new HashMap<>();
         for (JsonNode volume : pod.content().items("spec", "volumes")) {
@@ -132,9 +126,7 @@ final class PodFields {
         return snapshot.listInNamespace(ResourceType.PODS, namespace);
     }
 
-    /**
- * Returns {@code status.startTime}, or empty until the kubelet has accepted the pod.
- */
+    /** Returns {@code status.startTime}, or empty until the kubelet has accepted the pod. */
     static Optional<Instant> startedAt(StoredObject pod) {
         return pod.content().optionalText("status", "startTime").map(Instant::parse);
     }

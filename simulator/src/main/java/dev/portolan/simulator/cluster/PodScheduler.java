@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The simulated kube-scheduler. Filters nodes by schedulability, node selector, required node affinity and free capacity, then binds the pod to the node with the largest fraction of free CPU.
+ * The simulated kube-scheduler. Filters nodes by schedulability, node selector, required node
+ * affinity and free capacity, then binds the pod to the node with the largest fraction of free CPU.
  */
 final class PodScheduler implements SimulatedController {
     @Override
@@ -38,10 +39,13 @@ final class PodScheduler implements SimulatedController {
             Optional<NodeInfo> best =
                     nodeInfos.values().stream()
                             .filter(nodeInfo -> nodeInfo.filterReason(pod, request).isEmpty())
-                            .max(Comparator.comparingDouble(nodeInfo -> nodeInfo.freeCpuFraction(request)));
+                            .max(
+                                    Comparator.comparingDouble(
+                                            nodeInfo -> nodeInfo.freeCpuFraction(request)));
             if (best.isPresent()) {
                 result.write(bind(pod, best.get().name(), now));
-                nodeInfos.computeIfPresent(best.get().name(), (name, nodeInfo) -> nodeInfo.minus(request));
+                nodeInfos.computeIfPresent(
+                        best.get().name(), (name, nodeInfo) -> nodeInfo.minus(request));
             } else {
                 result.write(markUnschedulable(pod, nodeInfos, request, now));
             }
@@ -60,9 +64,15 @@ final class PodScheduler implements SimulatedController {
     }
 
     private static Optional<Write> markUnschedulable(
-            StoredObject pod, Map<String, NodeInfo> nodeInfos, ResourceVector request, Instant now) {
+            StoredObject pod,
+            Map<String, NodeInfo> nodeInfos,
+            ResourceVector request,
+            Instant now) {
         Map<String, Integer> reasonCounts = new TreeMap<>();
-        nodeInfos.values().forEach(nodeInfo -> reasonCounts.merge(nodeInfo.filterReason(pod, request), 1, Integer::sum));
+        nodeInfos
+                .values()
+                .forEach(nodeInfo ->
+                        reasonCounts.merge(nodeInfo.filterReason(pod, request), 1, Integer::sum));
         var message = new StringBuilder("0/" + nodeInfos.size() + " nodes are available");
         reasonCounts.forEach(
                 (reason, count) -> message.append(", ").append(count).append(' ').append(reason));
@@ -78,7 +88,8 @@ final class PodScheduler implements SimulatedController {
                                 now));
     }
 
-    private static Map<String, NodeInfo> nodeInfos(List<StoredObject> nodes, List<StoredObject> pods) {
+    private static Map<String, NodeInfo> nodeInfos(
+            List<StoredObject> nodes, List<StoredObject> pods) {
         Map<String, NodeInfo> nodeInfos = new LinkedHashMap<>();
         for (StoredObject node : nodes) {
             ResourceVector allocatable =
@@ -88,15 +99,16 @@ final class PodScheduler implements SimulatedController {
         for (StoredObject pod : pods) {
             if (!PodFields.isTerminal(pod)) {
                 nodeInfos.computeIfPresent(
-                        PodFields.nodeName(pod), (name, nodeInfo) -> nodeInfo.minus(PodFields.requests(pod.content())));
+                        PodFields.nodeName(pod),
+                        (name, nodeInfo) -> nodeInfo.minus(PodFields.requests(pod.content())));
             }
         }
         return nodeInfos;
     }
 
     /**
- * Returns true if a node's labels satisfy the pod's node selector and required node affinity.
- */
+     * Returns true if a node's labels satisfy the pod's node selector and required node affinity.
+     */
     static boolean matchesNode(JsonNode podSpec, Map<String, String> nodeLabels) {
         boolean selected =
                 podSpec.path("nodeSelector").properties().stream()
@@ -118,9 +130,7 @@ final class PodScheduler implements SimulatedController {
         return false;
     }
 
-    /**
- * A node and its free capacity.
- */
+    /** A node and its free capacity. */
     private record NodeInfo(StoredObject node, ResourceVector allocatable, ResourceVector free) {
         String name() {
             return node.key().name();
@@ -130,17 +140,16 @@ final class PodScheduler implements SimulatedController {
             return new NodeInfo(node, allocatable, free.minus(request));
         }
 
-        /**
- * Returns the fraction of allocatable CPU that would remain after the request.
- */
+        /** Returns the fraction of allocatable CPU that would remain after the request. */
         double freeCpuFraction(ResourceVector request) {
             return (double) (free.cpu().value() - request.cpu().value())
                     / Math.max(1, allocatable.cpu().value());
         }
 
         /**
- * Returns kube-scheduler's message for why the pod does not fit, or an empty string if it fits.
- */
+         * Returns kube-scheduler's message for why the pod does not fit, or an empty string if it
+         * fits.
+         */
         String filterReason(StoredObject pod, ResourceVector request) {
             if (node.content().at("spec", "unschedulable").asBoolean()) {
                 return "node(s) were unschedulable";
@@ -151,7 +160,9 @@ final class PodScheduler implements SimulatedController {
             String insufficient = request.firstInsufficientResource(free);
             return insufficient.isEmpty()
                     ? ""
-                    : insufficient.equals("pods") ? "Too many pods" : "Insufficient " + insufficient;
+                    : insufficient.equals("pods")
+                            ? "Too many pods"
+                            : "Insufficient " + insufficient;
         }
     }
 }

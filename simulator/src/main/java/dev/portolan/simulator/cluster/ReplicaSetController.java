@@ -8,7 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The simulated ReplicaSet controller: maintains the desired number of pods. A scale-down deletes unready pods first, then the newest.
+ * The simulated ReplicaSet controller: maintains the desired number of pods. A scale-down deletes
+ * unready pods first, then the newest.
  */
 final class ReplicaSetController implements SimulatedController {
     private static final Comparator<StoredObject> SCALE_DOWN_ORDER =
@@ -20,19 +21,32 @@ final class ReplicaSetController implements SimulatedController {
         var result = new ControllerResult.Builder();
         for (StoredObject replicaSet : snapshot.list(ResourceType.REPLICA_SETS)) {
             if (!ControllerWrites.isTerminating(replicaSet)) {
-                reconcile(replicaSet, snapshot.controlledBy(replicaSet, ResourceType.PODS), now, result);
+                reconcile(
+                        replicaSet,
+                        snapshot.controlledBy(replicaSet, ResourceType.PODS),
+                        now,
+                        result);
             }
         }
         return result.build();
     }
 
     private static void reconcile(
-            StoredObject replicaSet, List<StoredObject> owned, Instant now, ControllerResult.Builder result) {
+            StoredObject replicaSet,
+            List<StoredObject> owned,
+            Instant now,
+            ControllerResult.Builder result) {
         List<StoredObject> pods = owned.stream().filter(PodFields::isActive).toList();
         int desired = WorkloadCounts.desiredReplicas(replicaSet);
         for (int i = pods.size(); i < desired; i++) {
-            String name = replicaSet.key().name() + "-" + ControllerWrites.nameSuffix(replicaSet.content().uid() + now + i);
-            result.write(ControllerWrites.create(ResourceType.PODS, ControllerWrites.podFromTemplate(replicaSet, name, now)));
+            String name =
+                    replicaSet.key().name()
+                            + "-"
+                            + ControllerWrites.nameSuffix(replicaSet.content().uid() + now + i);
+            result.write(
+                    ControllerWrites.create(
+                            ResourceType.PODS,
+                            ControllerWrites.podFromTemplate(replicaSet, name, now)));
         }
         pods.stream()
                 .sorted(SCALE_DOWN_ORDER)
@@ -48,6 +62,8 @@ final class ReplicaSetController implements SimulatedController {
                                         .put("fullyLabeledReplicas", pods.size())
                                         .put("readyReplicas", ready)
                                         .put("availableReplicas", ready)
-                                        .put("observedGeneration", WorkloadCounts.generation(replicaSet))));
+                                        .put(
+                                                "observedGeneration",
+                                                WorkloadCounts.generation(replicaSet))));
     }
 }

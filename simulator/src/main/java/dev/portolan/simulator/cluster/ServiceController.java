@@ -26,9 +26,9 @@ final class ServiceController implements SimulatedController {
     private final String loadBalancerPrefix;
 
     /**
- * @param serviceCidrPrefix the first two octets of cluster IPs
- * @param loadBalancerPrefix the first three octets of load balancer IPs
- */
+     * @param serviceCidrPrefix the first two octets of cluster IPs
+     * @param loadBalancerPrefix the first three octets of load balancer IPs
+     */
     ServiceController(String serviceCidrPrefix, String loadBalancerPrefix) {
         this.serviceCidrPrefix = serviceCidrPrefix;
         this.loadBalancerPrefix = loadBalancerPrefix;
@@ -90,7 +90,8 @@ final class ServiceController implements SimulatedController {
                 service.key() + ": no free cluster IP in " + serviceCidrPrefix + ".0.0/16");
     }
 
-    private static void assignNodePorts(StoredObject service, ArrayNode ports, Allocations allocations) {
+    private static void assignNodePorts(
+            StoredObject service, ArrayNode ports, Allocations allocations) {
         int start = Math.floorMod(service.content().uid().hashCode(), NODE_PORT_COUNT);
         ports.forEach(port -> {
             for (int i = 0; i < NODE_PORT_COUNT && !port.has("nodePort"); i++) {
@@ -117,8 +118,9 @@ final class ServiceController implements SimulatedController {
     }
 
     /**
- * Allocates the next load balancer IP. If none is left, the Service stays pending, as at a cloud's quota.
- */
+     * Allocates the next load balancer IP. If none is left, the Service stays pending, as at a
+     * cloud's quota.
+     */
     private Optional<String> allocateExternalIp(Allocations allocations) {
         for (int host = FIRST_LOAD_BALANCER_HOST; host <= LAST_LOAD_BALANCER_HOST; host++) {
             String candidate = loadBalancerPrefix + "." + host;
@@ -129,9 +131,7 @@ final class ServiceController implements SimulatedController {
         return Optional.empty();
     }
 
-    /**
- * The IPs and node ports in use, including those allocated during the current pass.
- */
+    /** The IPs and node ports in use, including those allocated during the current pass. */
     private record Allocations(Set<String> addresses, Set<Integer> nodePorts) {
         static Allocations of(List<StoredObject> services) {
             var allocations = new Allocations(new HashSet<>(), new HashSet<>());

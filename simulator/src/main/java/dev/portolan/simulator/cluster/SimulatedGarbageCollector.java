@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The garbage collector of a simulated member: deletes objects whose owners no longer exist. Foreground deletion waits for the dependents; orphan deletion removes their owner references.
+ * The garbage collector of a simulated member: deletes objects whose owners no longer exist.
+ * Foreground deletion waits for the dependents; orphan deletion removes their owner references.
  */
 final class SimulatedGarbageCollector implements SimulatedController {
     @Override
@@ -37,7 +38,10 @@ final class SimulatedGarbageCollector implements SimulatedController {
     }
 
     private static void finalizeOwner(
-            StoredObject owner, ControllerSnapshot snapshot, Instant now, ControllerResult.Builder result) {
+            StoredObject owner,
+            ControllerSnapshot snapshot,
+            Instant now,
+            ControllerResult.Builder result) {
         List<StoredObject> dependents = snapshot.ownedBy(owner);
         if (ObjectFinalizers.has(owner, ObjectFinalizers.ORPHAN)) {
             dependents.forEach(dependent ->

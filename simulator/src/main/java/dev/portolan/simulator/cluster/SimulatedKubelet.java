@@ -22,20 +22,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Simulates the kubelets of all nodes. A scheduled pod starts once its claims are bound and its start delay has elapsed; it then gets an IP and becomes ready. A terminating pod is removed after the stop delay. A pod whose restart policy is not {@code Always} succeeds after its run time.
+ * Simulates the kubelets of all nodes. A scheduled pod starts once its claims are bound and its
+ * start delay has elapsed; it then gets an IP and becomes ready. A terminating pod is removed after
+ * the stop delay. A pod whose restart policy is not {@code Always} succeeds after its run time.
  */
 final class SimulatedKubelet implements SimulatedController {
     /** Overrides the start delay, in milliseconds. */
     static final String START_DELAY_ANNOTATION = "simulator.portolan.dev/start-delay-ms";
 
-    /**
- * Overrides the run time of a pod that runs to completion, in milliseconds.
- */
+    /** Overrides the run time of a pod that runs to completion, in milliseconds. */
     static final String RUN_TIME_ANNOTATION = "simulator.portolan.dev/run-ms";
 
-    /**
- * If set to {@code "false"}, the pod runs but never becomes ready.
- */
+    /** If set to {@code "false"}, the pod runs but never becomes ready. */
     static final String READY_ANNOTATION = "simulator.portolan.dev/ready";
 
     private static final int FIRST_HOST = 2;
@@ -72,9 +70,7 @@ final class SimulatedKubelet implements SimulatedController {
         return result.build();
     }
 
-    /**
- * Returns the writes that restart every running pod after a power loss.
- */
+    /** Returns the writes that restart every running pod after a power loss. */
     static List<Write> afterPowerLoss(ControllerSnapshot snapshot, Instant now) {
         return snapshot.list(ResourceType.PODS).stream()
                 .filter(PodFields::isRunning)
@@ -120,7 +116,9 @@ final class SimulatedKubelet implements SimulatedController {
         if (!claimsAreBound(pod, snapshot)) {
             return;
         }
-        Instant due = started.get().plus(annotatedDuration(pod, START_DELAY_ANNOTATION, timings.startDelay()));
+        Instant due =
+                started.get()
+                        .plus(annotatedDuration(pod, START_DELAY_ANNOTATION, timings.startDelay()));
         if (now.isBefore(due)) {
             result.requeueAt(due);
             return;
@@ -180,7 +178,8 @@ final class SimulatedKubelet implements SimulatedController {
         }
     }
 
-    private static void markRunning(ObjectNode root, StoredObject pod, String address, Instant now) {
+    private static void markRunning(
+            ObjectNode root, StoredObject pod, String address, Instant now) {
         boolean ready = !"false".equals(pod.content().annotations().get(READY_ANNOTATION));
         ObjectNode status = root.withObject("/status");
         status.put("phase", "Running").put("podIP", address);
@@ -247,8 +246,9 @@ final class SimulatedKubelet implements SimulatedController {
     }
 
     /**
- * Returns a free IP in the node's pod CIDR. The search starts at a hash of the pod's UID, to make early reuse unlikely.
- */
+     * Returns a free IP in the node's pod CIDR. The search starts at a hash of the pod's UID, to
+     * make early reuse unlikely.
+     */
     private static String allocatePodIp(StoredObject pod, StoredObject node, Set<String> usedIps) {
         if (pod.content().at("spec", "hostNetwork").asBoolean()) {
             return nodeAddress(node);
@@ -274,7 +274,8 @@ final class SimulatedKubelet implements SimulatedController {
                 .orElse("");
     }
 
-    private static Duration annotatedDuration(StoredObject pod, String annotation, Duration defaultValue) {
+    private static Duration annotatedDuration(
+            StoredObject pod, String annotation, Duration defaultValue) {
         String millis = pod.content().annotations().get(annotation);
         return millis == null ? defaultValue : Duration.ofMillis(Long.parseLong(millis));
     }

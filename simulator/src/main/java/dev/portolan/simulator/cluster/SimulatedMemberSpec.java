@@ -11,6 +11,7 @@ import java.util.Map;
 
 /**
  * The specification of a simulated member cluster: its region, nodes and storage classes.
+ *
  * @param index a unique number from 1 to 99, which determines the member's address ranges
  * @param zones the availability zones, over which nodes are spread evenly
  */
@@ -21,9 +22,7 @@ public record SimulatedMemberSpec(
         List<String> zones,
         List<NodeGroup> nodeGroups,
         List<StorageClassSpec> storageClasses) {
-    /**
- * The highest index. It is limited because the pod CIDR is 10.(140+index).0.0/16.
- */
+    /** The highest index. It is limited because the pod CIDR is 10.(140+index).0.0/16. */
     public static final int MAX_INDEX = 99;
 
     public SimulatedMemberSpec {
@@ -32,33 +31,31 @@ public record SimulatedMemberSpec(
                     name + ": the member index must be 1 to " + MAX_INDEX + ", not " + index);
         }
         if (zones.isEmpty()) {
-            throw new IllegalArgumentException(name + ": a member needs at least one zone, such as eu-central-1a");
+            throw new IllegalArgumentException(
+                    name + ": a member needs at least one zone, such as eu-central-1a");
         }
         zones = List.copyOf(zones);
         nodeGroups = List.copyOf(nodeGroups);
         storageClasses = List.copyOf(storageClasses);
     }
 
-    /**
- * Returns the first two octets of the Service CIDR, {@code 10.(40+index).0.0/16}.
- */
+    /** Returns the first two octets of the Service CIDR, {@code 10.(40+index).0.0/16}. */
     String serviceCidrPrefix() {
         return "10." + (40 + index);
     }
 
-    /**
- * Returns the first two octets of the pod CIDR, {@code 10.(140+index).0.0/16}.
- */
+    /** Returns the first two octets of the pod CIDR, {@code 10.(140+index).0.0/16}. */
     String podCidrPrefix() {
         return "10." + (140 + index);
     }
 
     /**
- * A group of identical nodes.
- * @param instanceType the provider's name for the machine type
- * @param capacity the total resources of each node
- * @param labels labels in addition to the well-known node labels
- */
+     * A group of identical nodes.
+     *
+     * @param instanceType the provider's name for the machine type
+     * @param capacity the total resources of each node
+     * @param labels labels in addition to the well-known node labels
+     */
     public record NodeGroup(
             String instanceType, int count, ResourceVector capacity, Map<String, String> labels) {
         private static final ResourceVector SYSTEM_RESERVED =
@@ -69,9 +66,7 @@ public record SimulatedMemberSpec(
             labels = Map.copyOf(labels);
         }
 
-        /**
- * Returns a group with typical cloud defaults: a 100 GiB disk and 110 pods per node.
- */
+        /** Returns a group with typical cloud defaults: a 100 GiB disk and 110 pods per node. */
         public static NodeGroup of(String instanceType, int count, int cores, int memoryGibi) {
             return new NodeGroup(
                     instanceType,
@@ -85,20 +80,19 @@ public record SimulatedMemberSpec(
                     Map.of());
         }
 
-        /**
- * Returns a node's capacity minus the system reservation.
- */
+        /** Returns a node's capacity minus the system reservation. */
         public ResourceVector allocatable() {
             return capacity.minus(SYSTEM_RESERVED);
         }
     }
 
     /**
- * A storage class.
- * @param isDefault whether claims without a class use it
- * @param retain whether the reclaim policy is {@code Retain}
- * @param capacity the total size that can be provisioned
- */
+     * A storage class.
+     *
+     * @param isDefault whether claims without a class use it
+     * @param retain whether the reclaim policy is {@code Retain}
+     * @param capacity the total size that can be provisioned
+     */
     public record StorageClassSpec(
             String name, String provisioner, boolean isDefault, boolean retain, Bytes capacity) {}
 }

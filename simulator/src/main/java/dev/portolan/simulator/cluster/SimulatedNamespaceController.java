@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The namespace controller of a simulated member. Marks namespaces Active, and deletes the contents of a terminating namespace and then the namespace itself.
+ * The namespace controller of a simulated member. Marks namespaces Active, and deletes the contents
+ * of a terminating namespace and then the namespace itself.
  */
 final class SimulatedNamespaceController implements SimulatedController {
     @Override
@@ -32,9 +33,11 @@ final class SimulatedNamespaceController implements SimulatedController {
     }
 
     /**
- * Deletes objects whose namespace is gone, such as those that a controller created during its deletion.
- */
-    private static void deleteOrphanedObjects(ControllerSnapshot snapshot, Instant now, ControllerResult.Builder result) {
+     * Deletes objects whose namespace is gone, such as those that a controller created during its
+     * deletion.
+     */
+    private static void deleteOrphanedObjects(
+            ControllerSnapshot snapshot, Instant now, ControllerResult.Builder result) {
         Set<String> names =
                 snapshot.list(ResourceType.NAMESPACES).stream()
                         .map(namespace -> namespace.key().name())
@@ -47,7 +50,10 @@ final class SimulatedNamespaceController implements SimulatedController {
     }
 
     private static void terminate(
-            StoredObject namespace, ControllerSnapshot snapshot, Instant now, ControllerResult.Builder result) {
+            StoredObject namespace,
+            ControllerSnapshot snapshot,
+            Instant now,
+            ControllerResult.Builder result) {
         Namespace name = new Namespace(namespace.key().name());
         List<StoredObject> content =
                 snapshot.types().stream()

@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The simulated StatefulSet controller. Creates pods and their claims in ordinal order, or all at once with the {@code Parallel} policy. Scales down and updates from the highest ordinal. Claims outlive their pods.
+ * The simulated StatefulSet controller. Creates pods and their claims in ordinal order, or all at
+ * once with the {@code Parallel} policy. Scales down and updates from the highest ordinal. Claims
+ * outlive their pods.
  */
 final class StatefulSetController implements SimulatedController {
     private static final String HASH_LABEL = "controller-revision-hash";
@@ -45,12 +47,15 @@ final class StatefulSetController implements SimulatedController {
             Instant now,
             ControllerResult.Builder result) {
         int desired = WorkloadCounts.desiredReplicas(statefulSet);
-        boolean parallel = statefulSet.content().text("spec", "podManagementPolicy").equals("Parallel");
+        boolean parallel =
+                statefulSet.content().text("spec", "podManagementPolicy").equals("Parallel");
         for (int ordinal = 0; ordinal < desired; ordinal++) {
             StoredObject pod = pods.get(ordinal);
             if (pod == null) {
                 createClaims(statefulSet, ordinal, snapshot, now, result);
-                result.write(ControllerWrites.create(ResourceType.PODS, newPod(statefulSet, ordinal, now)));
+                result.write(
+                        ControllerWrites.create(
+                                ResourceType.PODS, newPod(statefulSet, ordinal, now)));
             } else if (PodFields.isTerminal(pod)) {
                 result.write(ControllerWrites.delete(pod, now));
             }
@@ -68,23 +73,26 @@ final class StatefulSetController implements SimulatedController {
         rollingUpdate(statefulSet, pods, now, result);
     }
 
-    /**
- * Deletes the outdated pod with the highest ordinal, once all pods are ready.
- */
+    /** Deletes the outdated pod with the highest ordinal, once all pods are ready. */
     private static void rollingUpdate(
             StoredObject statefulSet,
             NavigableMap<Integer, StoredObject> pods,
             Instant now,
             ControllerResult.Builder result) {
-        boolean onDelete = statefulSet.content().text("spec", "updateStrategy", "type").equals("OnDelete");
+        boolean onDelete =
+                statefulSet.content().text("spec", "updateStrategy", "type").equals("OnDelete");
         boolean allReady = pods.values().stream().allMatch(PodFields::isReadyAndActive);
         if (onDelete || !allReady) {
             return;
         }
         int partition =
-                statefulSet.content().at("spec", "updateStrategy", "rollingUpdate", "partition").asInt();
+                statefulSet
+                        .content()
+                        .at("spec", "updateStrategy", "rollingUpdate", "partition")
+                        .asInt();
         pods.tailMap(partition, true).descendingMap().values().stream()
-                .filter(pod -> !templateHash(statefulSet).equals(pod.content().labels().get(HASH_LABEL)))
+                .filter(pod ->
+                        !templateHash(statefulSet).equals(pod.content().labels().get(HASH_LABEL)))
                 .findFirst()
                 .ifPresent(pod -> result.write(ControllerWrites.delete(pod, now)));
     }
@@ -100,14 +108,16 @@ final class StatefulSetController implements SimulatedController {
             String name = claimName(statefulSet, template, ordinal);
             if (snapshot.get(ResourceType.VOLUME_CLAIMS, namespace, name).isEmpty()) {
                 ObjectNode claim =
-                        ControllerWrites.newObject("v1", "PersistentVolumeClaim", namespace, name, now);
+                        ControllerWrites.newObject(
+                                "v1", "PersistentVolumeClaim", namespace, name, now);
                 ObjectNode metadata = claim.withObject("/metadata");
                 for (String field : new String[] {"labels", "annotations"}) {
                     if (template.path("metadata").path(field).isObject()) {
                         metadata.set(field, template.path("metadata").path(field).deepCopy());
                     }
                 }
-                statefulSet.content()
+                statefulSet
+                        .content()
                         .textMap("spec", "selector", "matchLabels")
                         .forEach(metadata.withObject("/labels")::put);
                 claim.set("spec", template.path("spec").deepCopy());
@@ -126,7 +136,8 @@ final class StatefulSetController implements SimulatedController {
                 .put("apps.kubernetes.io/pod-index", Integer.toString(ordinal))
                 .put(HASH_LABEL, templateHash(statefulSet));
         ObjectNode spec = pod.withObject("/spec");
-        spec.put("hostname", name).put("subdomain", statefulSet.content().text("spec", "serviceName"));
+        spec.put("hostname", name)
+                .put("subdomain", statefulSet.content().text("spec", "serviceName"));
         ArrayNode volumes = spec.withArray("volumes");
         for (JsonNode template : statefulSet.content().items("spec", "volumeClaimTemplates")) {
             volumes.addObject()
@@ -153,7 +164,8 @@ final class StatefulSetController implements SimulatedController {
                 (int)
                         pods.stream()
                                 .filter(pod ->
-                                        templateHash(statefulSet).equals(pod.content().labels().get(HASH_LABEL)))
+                                        templateHash(statefulSet)
+                                                .equals(pod.content().labels().get(HASH_LABEL)))
                                 .count();
         String revision = statefulSet.key().name() + "-" + templateHash(statefulSet);
         boolean complete = updated == pods.size();
@@ -171,7 +183,9 @@ final class StatefulSetController implements SimulatedController {
                                 .put("updateRevision", revision)
                                 .put(
                                         "currentRevision",
-                                        complete || currentRevision.isEmpty() ? revision : currentRevision)
+                                        complete || currentRevision.isEmpty()
+                                                ? revision
+                                                : currentRevision)
                                 .put("collisionCount", 0));
     }
 

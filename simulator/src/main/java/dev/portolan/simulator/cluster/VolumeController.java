@@ -17,12 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The simulated dynamic provisioner: creates a directory and a PersistentVolume for each claim, and binds them. When the claim is deleted, both are deleted too, unless the reclaim policy is {@code Retain} or a VolumeGroup lists the claim. Publishes each class's free capacity as a CSIStorageCapacity.
+ * The simulated dynamic provisioner: creates a directory and a PersistentVolume for each claim, and
+ * binds them. When the claim is deleted, both are deleted too, unless the reclaim policy is {@code
+ * Retain} or a VolumeGroup lists the claim. Publishes each class's free capacity as a
+ * CSIStorageCapacity.
  */
 final class VolumeController implements SimulatedController {
     static final ResourceType CAPACITIES =
             new ResourceType("storage.k8s.io", "csistoragecapacities");
-    private static final String DEFAULT_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class";
+    private static final String DEFAULT_CLASS_ANNOTATION =
+            "storageclass.kubernetes.io/is-default-class";
 
     private final Map<String, StorageClassSpec> classes = new HashMap<>();
     private final VolumePaths paths;
@@ -87,7 +91,8 @@ final class VolumeController implements SimulatedController {
                             claim, root -> root.withObject("/status").put("phase", "Pending")));
             return;
         }
-        freeByClass.computeIfPresent(className, (name, remaining) -> new Bytes(remaining.value() - size.value()));
+        freeByClass.computeIfPresent(
+                className, (name, remaining) -> new Bytes(remaining.value() - size.value()));
         Namespace namespace = claim.key().namespace();
         sourceSnapshot(claim)
                 .ifPresentOrElse(
@@ -95,7 +100,10 @@ final class VolumeController implements SimulatedController {
                                 result.effect(
                                         new ControllerEffect.RestoreSnapshot(
                                                 namespace, snapshotName, claim.key().name())),
-                        () -> result.effect(new ControllerEffect.CreateVolume(namespace, claim.key().name())));
+                        () ->
+                                result.effect(
+                                        new ControllerEffect.CreateVolume(
+                                                namespace, claim.key().name())));
         String volume = "pvc-" + claim.content().uid();
         if (snapshot.get(ResourceType.VOLUMES, Namespace.NONE, volume).isEmpty()) {
             result.write(createVolume(claim, volume, storageClass.get(), now));
@@ -108,7 +116,8 @@ final class VolumeController implements SimulatedController {
         Optional<String> requestedClass = VolumeRequirement.storageClass(claim.content().node());
         return snapshot.list(ResourceType.STORAGE_CLASSES).stream()
                 .filter(found ->
-                        requestedClass.map(found.key().name()::equals)
+                        requestedClass
+                                .map(found.key().name()::equals)
                                 .orElseGet(() ->
                                         "true"
                                                 .equals(
@@ -118,9 +127,7 @@ final class VolumeController implements SimulatedController {
                 .findFirst();
     }
 
-    /**
- * Returns the name of the VolumeSnapshot in a claim's {@code dataSource}, if any.
- */
+    /** Returns the name of the VolumeSnapshot in a claim's {@code dataSource}, if any. */
     private static Optional<String> sourceSnapshot(StoredObject claim) {
         return claim.content().text("spec", "dataSource", "kind").equals("VolumeSnapshot")
                 ? claim.content().optionalText("spec", "dataSource", "name")
@@ -137,13 +144,17 @@ final class VolumeController implements SimulatedController {
                 .orElse(true);
     }
 
-    private Write createVolume(StoredObject claim, String name, StoredObject storageClass, Instant now) {
-        ObjectNode volume = ControllerWrites.newObject("v1", "PersistentVolume", Namespace.NONE, name, now);
+    private Write createVolume(
+            StoredObject claim, String name, StoredObject storageClass, Instant now) {
+        ObjectNode volume =
+                ControllerWrites.newObject("v1", "PersistentVolume", Namespace.NONE, name, now);
         ObjectNode spec = volume.putObject("spec");
         spec.set("capacity", claim.content().at("spec", "resources", "requests").deepCopy());
         spec.set("accessModes", claim.content().at("spec", "accessModes").deepCopy());
         String reclaimPolicy = storageClass.content().text("reclaimPolicy");
-        spec.put("persistentVolumeReclaimPolicy", reclaimPolicy.isEmpty() ? "Delete" : reclaimPolicy);
+        spec.put(
+                "persistentVolumeReclaimPolicy",
+                reclaimPolicy.isEmpty() ? "Delete" : reclaimPolicy);
         spec.put("storageClassName", storageClass.key().name());
         spec.put("volumeMode", "Filesystem");
         spec.putObject("claimRef")
@@ -169,7 +180,8 @@ final class VolumeController implements SimulatedController {
         status.set("capacity", spec.path("resources").path("requests").deepCopy());
     }
 
-    private static void reclaim(StoredObject volume, ControllerSnapshot snapshot, ControllerResult.Builder result) {
+    private static void reclaim(
+            StoredObject volume, ControllerSnapshot snapshot, ControllerResult.Builder result) {
         Namespace namespace = Namespace.of(volume.content().text("spec", "claimRef", "namespace"));
         String claim = volume.content().text("spec", "claimRef", "name");
         boolean claimed =

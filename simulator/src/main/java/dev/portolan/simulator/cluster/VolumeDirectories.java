@@ -12,7 +12,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /**
- * Executes the volume and snapshot effects of the simulated controllers on the file system. Every operation is safe to repeat.
+ * Executes the volume and snapshot effects of the simulated controllers on the file system. Every
+ * operation is safe to repeat.
  */
 final class VolumeDirectories {
     private static final String STAGING_SUFFIX = ".part";
@@ -48,9 +49,7 @@ final class VolumeDirectories {
         }
     }
 
-    /**
- * Copies into a sibling directory and renames it, so that a partial copy is never visible.
- */
+    /** Copies into a sibling directory and renames it, so that a partial copy is never visible. */
     private static void copy(Path source, Path target) throws IOException {
         Path staging = target.resolveSibling(target.getFileName() + STAGING_SUFFIX);
         deleteRecursively(staging);

@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The simulated VolumeSnapshot controller: copies the claim's directory and sets {@code readyToUse}. While the claim is not bound, the status shows an error. A finalizer keeps the object until its copy is deleted.
+ * The simulated VolumeSnapshot controller: copies the claim's directory and sets {@code
+ * readyToUse}. While the claim is not bound, the status shows an error. A finalizer keeps the
+ * object until its copy is deleted.
  */
 final class VolumeSnapshotController implements SimulatedController {
     private static final String FINALIZER =
@@ -21,7 +23,9 @@ final class VolumeSnapshotController implements SimulatedController {
         var result = new ControllerResult.Builder();
         for (StoredObject volumeSnapshot : snapshot.list(ResourceType.VOLUME_SNAPSHOTS)) {
             if (ControllerWrites.isTerminating(volumeSnapshot)) {
-                result.effect(new ControllerEffect.DeleteSnapshot(volumeSnapshot.key().namespace(), volumeSnapshot.key().name()));
+                result.effect(
+                        new ControllerEffect.DeleteSnapshot(
+                                volumeSnapshot.key().namespace(), volumeSnapshot.key().name()));
                 result.write(ObjectFinalizers.remove(volumeSnapshot, FINALIZER));
             } else if (!volumeSnapshot.content().at("status", "readyToUse").asBoolean()) {
                 takeSnapshot(volumeSnapshot, snapshot, now, result);
@@ -31,7 +35,10 @@ final class VolumeSnapshotController implements SimulatedController {
     }
 
     private static void takeSnapshot(
-            StoredObject volumeSnapshot, ControllerSnapshot snapshot, Instant now, ControllerResult.Builder result) {
+            StoredObject volumeSnapshot,
+            ControllerSnapshot snapshot,
+            Instant now,
+            ControllerResult.Builder result) {
         Namespace namespace = volumeSnapshot.key().namespace();
         String claim = volumeSnapshot.content().text("spec", "source", "persistentVolumeClaimName");
         Optional<StoredObject> source =
@@ -47,10 +54,14 @@ final class VolumeSnapshotController implements SimulatedController {
                                             .withObject("/error")
                                             .put(
                                                     "message",
-                                                    "claim \"" + claim + "\" does not exist or is not bound")));
+                                                    "claim \""
+                                                            + claim
+                                                            + "\" does not exist or is not"
+                                                            + " bound")));
             return;
         }
-        result.effect(new ControllerEffect.TakeSnapshot(namespace, claim, volumeSnapshot.key().name()));
+        result.effect(
+                new ControllerEffect.TakeSnapshot(namespace, claim, volumeSnapshot.key().name()));
         result.write(
                 ControllerWrites.update(
                         volumeSnapshot,

@@ -4,15 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.resource.StoredObject;
 
-/**
- * Accessors for the numeric fields of workloads, shared by the simulated controllers.
- */
+/** Accessors for the numeric fields of workloads, shared by the simulated controllers. */
 final class WorkloadCounts {
     private WorkloadCounts() {}
 
-    /**
- * Returns {@code spec.replicas}, or the Kubernetes default of 1.
- */
+    /** Returns {@code spec.replicas}, or the Kubernetes default of 1. */
     static int desiredReplicas(StoredObject workload) {
         return workload.content().at("spec", "replicas").asInt(1);
     }
@@ -21,16 +17,15 @@ final class WorkloadCounts {
         return workload.content().at("metadata", "generation").asInt(1);
     }
 
-    /**
- * Returns an integer status field, or 0 if it is absent.
- */
+    /** Returns an integer status field, or 0 if it is absent. */
     static int statusCount(StoredObject workload, String field) {
         return workload.content().at("status", field).asInt();
     }
 
     /**
- * Resolves {@code maxSurge} or {@code maxUnavailable}: an integer or a percentage of {@code replicas}, by default 25%.
- */
+     * Resolves {@code maxSurge} or {@code maxUnavailable}: an integer or a percentage of {@code
+     * replicas}, by default 25%.
+     */
     static int resolveIntOrPercent(JsonNode value, int replicas, boolean roundUp) {
         String text = value.isMissingNode() ? "25%" : value.asText();
         if (!text.endsWith("%")) {

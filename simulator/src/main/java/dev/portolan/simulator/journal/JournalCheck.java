@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /**
  * The result of validating a simulated pod's journal, used to detect lost or unfenced writes.
+ *
  * @param lines the intact lines, in file order
  * @param problems the violations, each with its line number; empty for a valid journal
  */
@@ -19,8 +20,9 @@ public record JournalCheck(List<JournalLine> lines, List<String> problems) {
     }
 
     /**
- * Checks that every line is intact, that sequence numbers count from 1 without gaps or duplicates, and that epochs never decrease.
- */
+     * Checks that every line is intact, that sequence numbers count from 1 without gaps or
+     * duplicates, and that epochs never decrease.
+     */
     public static JournalCheck of(List<String> text) {
         List<JournalLine> lines = new ArrayList<>();
         List<String> problems = new ArrayList<>();
@@ -37,7 +39,11 @@ public record JournalCheck(List<JournalLine> lines, List<String> problems) {
             }
             if (!lines.isEmpty() && line.get().epoch().compareTo(lines.getLast().epoch()) < 0) {
                 problems.add(
-                        prefix + "epoch decreases from " + lines.getLast().epoch() + " to " + line.get().epoch());
+                        prefix
+                                + "epoch decreases from "
+                                + lines.getLast().epoch()
+                                + " to "
+                                + line.get().epoch());
             }
             lines.add(line.get());
         }
@@ -48,25 +54,22 @@ public record JournalCheck(List<JournalLine> lines, List<String> problems) {
         return problems.isEmpty();
     }
 
-    /**
- * Returns the last sequence number, or 0 for an empty journal.
- */
+    /** Returns the last sequence number, or 0 for an empty journal. */
     public long lastSequence() {
         return lines.isEmpty() ? 0 : lines.getLast().sequence();
     }
 
     /**
- * Returns the lines written in {@code epoch} after {@code time}. If the epoch had ended by then, each is a fencing violation.
- */
+     * Returns the lines written in {@code epoch} after {@code time}. If the epoch had ended by
+     * then, each is a fencing violation.
+     */
     public List<JournalLine> acceptedAfter(Epoch epoch, Instant time) {
         return lines.stream()
                 .filter(line -> line.epoch().equals(epoch) && line.time().isAfter(time))
                 .toList();
     }
 
-    /**
- * Returns true if {@code earlier} is a prefix of this journal.
- */
+    /** Returns true if {@code earlier} is a prefix of this journal. */
     public boolean startsWith(JournalCheck earlier) {
         return lines.size() >= earlier.lines.size()
                 && lines.subList(0, earlier.lines.size()).equals(earlier.lines);

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * One line of a simulated pod's journal: {@code sequence epoch cluster time crc}. The last field is the CRC-32C of the preceding text.
+ * One line of a simulated pod's journal: {@code sequence epoch cluster time crc}. The last field is
+ * the CRC-32C of the preceding text.
+ *
  * @param sequence the line number, from 1
  * @param epoch the epoch in which the write gate permitted the write
  * @param cluster the member cluster that ran the pod
@@ -19,9 +21,7 @@ import java.util.zip.CRC32C;
 public record JournalLine(long sequence, Epoch epoch, ClusterName cluster, Instant time) {
     private static final int FIELD_COUNT = 5;
 
-    /**
- * Parses a line, or returns empty if it is malformed or its checksum is wrong.
- */
+    /** Parses a line, or returns empty if it is malformed or its checksum is wrong. */
     public static Optional<JournalLine> parse(String line) {
         String[] fields = line.split(" ", -1);
         if (fields.length != FIELD_COUNT) {
@@ -43,9 +43,7 @@ public record JournalLine(long sequence, Epoch epoch, ClusterName cluster, Insta
         }
     }
 
-    /**
- * Formats the line without a line terminator.
- */
+    /** Formats the line without a line terminator. */
     public String format() {
         String text = sequence + " " + epoch + " " + cluster + " " + time;
         return text + " " + checksum(text);

@@ -16,8 +16,10 @@ import java.util.Optional;
 
 /**
  * Appends lines to a claim's {@code journal.log} through the write gate.
- * 
- * <p>Like a database, the writer first recovers: it truncates a torn tail and continues after the last complete line. It recovers again after a denied write, because another primary may have written meanwhile. Only {@link #close} may be called from another thread.
+ *
+ * <p>Like a database, the writer first recovers: it truncates a torn tail and continues after the
+ * last complete line. It recovers again after a denied write, because another primary may have
+ * written meanwhile. Only {@link #close} may be called from another thread.
  */
 public final class PodJournalWriter implements AutoCloseable {
     public static final String FILE_NAME = "journal.log";
@@ -34,9 +36,10 @@ public final class PodJournalWriter implements AutoCloseable {
     private boolean closed;
 
     /**
- * @param directory the claim's volume directory
- */
-    public PodJournalWriter(ClusterName cluster, Namespace namespace, String claim, Path directory) {
+     * @param directory the claim's volume directory
+     */
+    public PodJournalWriter(
+            ClusterName cluster, Namespace namespace, String claim, Path directory) {
         this.cluster = cluster;
         this.namespace = namespace;
         this.claim = claim;
@@ -44,9 +47,10 @@ public final class PodJournalWriter implements AutoCloseable {
     }
 
     /**
- * Appends one line if the gate permits it.
- * @throws UncheckedIOException if the file cannot be read or written
- */
+     * Appends one line if the gate permits it.
+     *
+     * @throws UncheckedIOException if the file cannot be read or written
+     */
     public WriteGate.Permit append(WriteGate gate, Instant now) {
         WriteGate.Permit permit = gate.tryWrite(namespace, claim, epoch -> write(epoch, now));
         if (permit instanceof WriteGate.Denied) {
@@ -56,23 +60,17 @@ public final class PodJournalWriter implements AutoCloseable {
         return permit;
     }
 
-    /**
- * Returns the sequence number of the last line.
- */
+    /** Returns the sequence number of the last line. */
     public long sequence() {
         return sequence;
     }
 
-    /**
- * Returns the number of writes that the gate denied.
- */
+    /** Returns the number of writes that the gate denied. */
     public long deniedCount() {
         return deniedCount;
     }
 
-    /**
- * Closes the file. A write that is still blocked at the gate becomes a no-op.
- */
+    /** Closes the file. A write that is still blocked at the gate becomes a no-op. */
     @Override
     public synchronized void close() {
         closed = true;

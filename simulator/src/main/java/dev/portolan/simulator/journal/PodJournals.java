@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs the journal writers of a simulated member's pods. Each has its own virtual thread, because the write gate may block it. Thread-safe.
+ * Runs the journal writers of a simulated member's pods. Each has its own virtual thread, because
+ * the write gate may block it. Thread-safe.
  */
 public final class PodJournals implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PodJournals.class);
@@ -32,37 +33,30 @@ public final class PodJournals implements AutoCloseable {
     private final AtomicLong deniedCount = new AtomicLong();
     private volatile WriteGate gate = WriteGate.OPEN;
 
-    public PodJournals(ClusterName member, VolumePaths paths, PauseLock pauseLock, InstantSource clock) {
+    public PodJournals(
+            ClusterName member, VolumePaths paths, PauseLock pauseLock, InstantSource clock) {
         this.member = member;
         this.paths = paths;
         this.pauseLock = pauseLock;
         this.clock = clock;
     }
 
-    /**
- * Replaces the gate of all volumes, effective from the next write.
- */
+    /** Replaces the gate of all volumes, effective from the next write. */
     public void setWriteGate(WriteGate newGate) {
         gate = newGate;
     }
 
-    /**
- * Returns the number of lines written.
- */
+    /** Returns the number of lines written. */
     public long writtenCount() {
         return writtenCount.get();
     }
 
-    /**
- * Returns the number of writes that the gate denied.
- */
+    /** Returns the number of writes that the gate denied. */
     public long deniedCount() {
         return deniedCount.get();
     }
 
-    /**
- * Starts writers for new pods, and stops those whose pod is no longer listed.
- */
+    /** Starts writers for new pods, and stops those whose pod is no longer listed. */
     public synchronized void syncPods(Collection<JournalingPod> pods) {
         Set<JournalingPod> desired = Set.copyOf(pods);
         writers.entrySet()

@@ -1,5 +1,7 @@
 /**
- * A simulated database workload that appends checksummed lines to its volume, and a checker for the result. Tests use these journals to verify what was written, in which cluster, and in which epoch.
+ * A simulated database workload that appends checksummed lines to its volume, and a checker for the
+ * result. Tests use these journals to verify what was written, in which cluster, and in which
+ * epoch.
  */
 @NullMarked
 package dev.portolan.simulator.journal;

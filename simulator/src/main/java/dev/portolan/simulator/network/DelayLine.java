@@ -6,12 +6,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A FIFO queue that delays one direction of a proxied connection: each chunk is delivered no earlier than its due time. The writer blocks at {@link #WINDOW_BYTES}, as it would on a full TCP window. For one writer and one reader.
+ * A FIFO queue that delays one direction of a proxied connection: each chunk is delivered no
+ * earlier than its due time. The writer blocks at {@link #WINDOW_BYTES}, as it would on a full TCP
+ * window. For one writer and one reader.
  */
 final class DelayLine {
-    /**
- * The limit on bytes in flight, which allows 35 MB/s at a round-trip time of 240 ms.
- */
+    /** The limit on bytes in flight, which allows 35 MB/s at a round-trip time of 240 ms. */
     static final int WINDOW_BYTES = 4 << 20;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -21,8 +21,9 @@ final class DelayLine {
     private boolean closed;
 
     /**
- * Queues a chunk for delivery at {@code dueNanos}, on the {@link System#nanoTime()} clock. An empty array marks the end of the stream.
- */
+     * Queues a chunk for delivery at {@code dueNanos}, on the {@link System#nanoTime()} clock. An
+     * empty array marks the end of the stream.
+     */
     void put(byte[] data, long dueNanos) throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -38,14 +39,16 @@ final class DelayLine {
     }
 
     /**
- * Blocks until the next chunk is due. Returns an empty array at the end of the stream or after {@link #close}.
- */
+     * Blocks until the next chunk is due. Returns an empty array at the end of the stream or after
+     * {@link #close}.
+     */
     byte[] take() throws InterruptedException {
         lock.lockInterruptibly();
         try {
             while (!closed) {
                 Chunk first = chunks.peek();
-                long waitNanos = first == null ? Long.MAX_VALUE : first.dueNanos - System.nanoTime();
+                long waitNanos =
+                        first == null ? Long.MAX_VALUE : first.dueNanos - System.nanoTime();
                 if (first != null && waitNanos <= 0) {
                     chunks.remove();
                     bufferedBytes -= first.data.length;
@@ -60,9 +63,7 @@ final class DelayLine {
         }
     }
 
-    /**
- * Discards the queued chunks and wakes blocked threads.
- */
+    /** Discards the queued chunks and wakes blocked threads. */
     void close() {
         lock.lock();
         try {

@@ -4,12 +4,14 @@ import java.util.Optional;
 
 /**
  * The network faults injected for one cluster.
+ *
  * @param partition the partition mode, or empty if the cluster is connected
  * @param frozen whether its processes are paused, so that traffic stalls
  * @param down whether its processes are killed, so that connections are refused
  * @param delayFactor the multiplier for its delays
  */
-record LinkFaults(Optional<PartitionMode> partition, boolean frozen, boolean down, double delayFactor) {
+record LinkFaults(
+        Optional<PartitionMode> partition, boolean frozen, boolean down, double delayFactor) {
     static final LinkFaults NONE = new LinkFaults(Optional.empty(), false, false, 1);
 
     LinkFaults withPartition(Optional<PartitionMode> value) {
@@ -37,8 +39,9 @@ record LinkFaults(Optional<PartitionMode> partition, boolean frozen, boolean dow
     }
 
     /**
- * Returns the state of a connection between two clusters. A partition does not affect traffic within one cluster.
- */
+     * Returns the state of a connection between two clusters. A partition does not affect traffic
+     * within one cluster.
+     */
     static Flow between(LinkFaults first, LinkFaults second, boolean sameCluster) {
         if (sameCluster) {
             return first.down ? Flow.RESET : first.frozen ? Flow.STALLED : Flow.OPEN;
@@ -49,9 +52,7 @@ record LinkFaults(Optional<PartitionMode> partition, boolean frozen, boolean dow
         return first.stalls() || second.stalls() ? Flow.STALLED : Flow.OPEN;
     }
 
-    /**
- * The effect of the faults on a connection.
- */
+    /** The effect of the faults on a connection. */
     enum Flow {
         OPEN,
         STALLED,

@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The TCP proxy that publishes one listener on the simulated network. Uses one virtual thread to accept, and four for each connection.
+ * The TCP proxy that publishes one listener on the simulated network. Uses one virtual thread to
+ * accept, and four for each connection.
  */
 final class ListenerProxy {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerProxy.class);
@@ -70,13 +71,13 @@ final class ListenerProxy {
             throw e;
         }
         Thread acceptor =
-                Thread.ofVirtual().name("proxy " + cluster + " " + address).start(() -> accept(socket));
+                Thread.ofVirtual()
+                        .name("proxy " + cluster + " " + address)
+                        .start(() -> accept(socket));
         listener = new ActiveListener(socket, acceptor);
     }
 
-    /**
- * Applies the current faults to the listening socket and the open connections.
- */
+    /** Applies the current faults to the listening socket and the open connections. */
     synchronized void applyFaults() {
         if (closed) {
             return;
@@ -101,8 +102,9 @@ final class ListenerProxy {
     }
 
     /**
- * Closes the listener and joins the acceptor, because a thread blocked in accept keeps the port bound.
- */
+     * Closes the listener and joins the acceptor, because a thread blocked in accept keeps the port
+     * bound.
+     */
     private void stopListening() {
         if (listener != null) {
             close(listener.socket());
@@ -129,14 +131,18 @@ final class ListenerProxy {
                 Socket client = socket.accept();
                 if (connections.size() >= MAX_CONNECTIONS) {
                     LOG.warn(
-                            "event=proxy_full cluster={} address={} limit={}", cluster, address, MAX_CONNECTIONS);
+                            "event=proxy_full cluster={} address={} limit={}",
+                            cluster,
+                            address,
+                            MAX_CONNECTIONS);
                     ProxiedConnection.reset(client);
                 } else {
                     serve(client);
                 }
             } catch (IOException e) {
                 if (!socket.isClosed()) {
-                    LOG.warn("event=proxy_accept_failed cluster={} address={}", cluster, address, e);
+                    LOG.warn(
+                            "event=proxy_accept_failed cluster={} address={}", cluster, address, e);
                 }
             }
         }
@@ -144,7 +150,9 @@ final class ListenerProxy {
 
     private void serve(Socket client) {
         ClusterName source = network.clusterOf(client.getInetAddress());
-        var connection = new ProxiedConnection(network, source, cluster, client, backend, connections::remove);
+        var connection =
+                new ProxiedConnection(
+                        network, source, cluster, client, backend, connections::remove);
         connections.add(connection);
         connection.start();
     }

@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * One TCP connection through the simulated network. Each direction has a {@link DelayLine}, with one virtual thread that fills it and one that drains it.
+ * One TCP connection through the simulated network. Each direction has a {@link DelayLine}, with
+ * one virtual thread that fills it and one that drains it.
  */
 final class ProxiedConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ProxiedConnection.class);
@@ -54,9 +55,7 @@ final class ProxiedConnection {
         Thread.ofVirtual().name("link " + from + ">" + to).start(this::run);
     }
 
-    /**
- * Resets the connection if the current faults require it.
- */
+    /** Resets the connection if the current faults require it. */
     void applyFaults() {
         if (network.flow(from, to) == LinkFaults.Flow.RESET) {
             reset();
@@ -73,9 +72,7 @@ final class ProxiedConnection {
         }
     }
 
-    /**
- * Closes a socket with RST instead of FIN.
- */
+    /** Closes a socket with RST instead of FIN. */
     static void reset(Socket socket) {
         try (socket) {
             socket.setSoLinger(true, 0);
@@ -141,9 +138,7 @@ final class ProxiedConnection {
         }
     }
 
-    /**
- * Half-closes one direction, or closes both sockets if the other direction has also ended.
- */
+    /** Half-closes one direction, or closes both sockets if the other direction has also ended. */
     private void finish(Socket sink) throws IOException {
         if (finishedDirections.incrementAndGet() < 2) {
             sink.shutdownOutput();

@@ -13,7 +13,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A symmetric table of round-trip times between cloud regions, in milliseconds. The header of the resource {@code round-trips.csv} cites the sources and explains the estimates for unmeasured pairs. Immutable.
+ * A symmetric table of round-trip times between cloud regions, in milliseconds. The header of the
+ * resource {@code round-trips.csv} cites the sources and explains the estimates for unmeasured
+ * pairs. Immutable.
  */
 public final class RoundTripTable {
     private static final String RESOURCE = "round-trips.csv";
@@ -21,9 +23,7 @@ public final class RoundTripTable {
     private final Map<Pair, RoundTrip> pairs;
     private final Set<CloudRegion> locations;
 
-    /**
- * Builds a table. If a pair occurs twice, the later value wins.
- */
+    /** Builds a table. If a pair occurs twice, the later value wins. */
     public RoundTripTable(Iterable<RoundTrip> roundTrips) {
         Map<Pair, RoundTrip> byPair = new TreeMap<>();
         Set<CloudRegion> regions = new TreeSet<>();
@@ -36,9 +36,7 @@ public final class RoundTripTable {
         locations = Set.copyOf(regions);
     }
 
-    /**
- * Loads the table that is bundled with the simulator.
- */
+    /** Loads the table that is bundled with the simulator. */
     public static RoundTripTable ofCloudRegions() {
         var stream =
                 Objects.requireNonNull(
@@ -55,9 +53,7 @@ public final class RoundTripTable {
         }
     }
 
-    /**
- * Returns all regions in the table.
- */
+    /** Returns all regions in the table. */
     public Set<CloudRegion> locations() {
         return locations;
     }
@@ -67,9 +63,10 @@ public final class RoundTripTable {
     }
 
     /**
- * Returns the round-trip time between two regions.
- * @throws IllegalArgumentException if the pair is not in the table
- */
+     * Returns the round-trip time between two regions.
+     *
+     * @throws IllegalArgumentException if the pair is not in the table
+     */
     public double millis(CloudRegion a, CloudRegion b) {
         return find(a, b)
                 .orElseThrow(() ->
@@ -83,23 +80,15 @@ public final class RoundTripTable {
                 .millis();
     }
 
-    /**
- * The origin of a value.
- */
+    /** The origin of a value. */
     public enum Source {
-        /**
- * A published measurement between regions of one provider.
- */
+        /** A published measurement between regions of one provider. */
         MEASURED,
-        /**
- * An estimate by the rule in the table's header.
- */
+        /** An estimate by the rule in the table's header. */
         ESTIMATE
     }
 
-    /**
- * One row of the table.
- */
+    /** One row of the table. */
     public record RoundTrip(CloudRegion from, CloudRegion to, double millis, Source source) {
         static RoundTrip parse(String line) {
             String[] fields = line.split(",", -1);

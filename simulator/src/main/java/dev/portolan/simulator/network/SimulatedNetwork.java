@@ -21,13 +21,16 @@ import java.util.function.UnaryOperator;
 
 /**
  * The simulated network between the member clusters and the control cluster.
- * 
- * <p>Every listener is behind a proxy, which identifies the client's cluster by its source address and delays each direction by half the round-trip time. Connection setup is not delayed. Changes to delays and faults also apply to open connections. Thread-safe.
+ *
+ * <p>Every listener is behind a proxy, which identifies the client's cluster by its source address
+ * and delays each direction by half the round-trip time. Connection setup is not delayed. Changes
+ * to delays and faults also apply to open connections. Thread-safe.
  */
 public final class SimulatedNetwork implements AutoCloseable {
     /**
- * The name of the control cluster. Clients outside every member's address range count as part of it.
- */
+     * The name of the control cluster. Clients outside every member's address range count as part
+     * of it.
+     */
     public static final ClusterName CONTROL = new ClusterName("control");
 
     private static final Logger LOG = LoggerFactory.getLogger(SimulatedNetwork.class);
@@ -39,30 +42,32 @@ public final class SimulatedNetwork implements AutoCloseable {
     private volatile NetworkState state;
 
     /**
- * @param controlLocation the region of the control cluster
- */
+     * @param controlLocation the region of the control cluster
+     */
     public SimulatedNetwork(RoundTripTable table, CloudRegion controlLocation) {
         this.table = table;
         this.state = NetworkState.EMPTY.withSite(CONTROL, controlLocation, "");
     }
 
     /**
- * Adds a cluster to the network.
- * @param prefix the first three octets of its addresses, such as {@code 127.20.1}
- * @throws IllegalArgumentException if the table lacks the round-trip time to another cluster
- */
+     * Adds a cluster to the network.
+     *
+     * @param prefix the first three octets of its addresses, such as {@code 127.20.1}
+     * @throws IllegalArgumentException if the table lacks the round-trip time to another cluster
+     */
     public void join(ClusterName cluster, CloudRegion location, String prefix) {
         state.sites().values().forEach(other -> table.millis(location, other.location()));
         updateState(before -> before.withSite(cluster, location, prefix));
     }
 
     /**
- * Starts a proxy in front of a listener.
- * @param cluster the cluster that owns the listener
- * @param listen the address that clients connect to; port 0 selects an ephemeral port
- * @param backend the listener's real address
- * @return the proxy's bound address
- */
+     * Starts a proxy in front of a listener.
+     *
+     * @param cluster the cluster that owns the listener
+     * @param listen the address that clients connect to; port 0 selects an ephemeral port
+     * @param backend the listener's real address
+     * @return the proxy's bound address
+     */
     public InetSocketAddress expose(
             ClusterName cluster, InetSocketAddress listen, InetSocketAddress backend) {
         var proxy = new ListenerProxy(this, cluster, listen, backend);
@@ -76,9 +81,7 @@ public final class SimulatedNetwork implements AutoCloseable {
         return proxy.address();
     }
 
-    /**
- * Stops the proxy at {@code listen} and resets its connections.
- */
+    /** Stops the proxy at {@code listen} and resets its connections. */
     public void withdraw(InetSocketAddress listen) {
         proxies.removeIf(proxy -> {
             boolean matches = proxy.address().equals(listen);
@@ -89,12 +92,11 @@ public final class SimulatedNetwork implements AutoCloseable {
         });
     }
 
-    /**
- * Overrides the round-trip time between two clusters, for bytes sent from now on.
- */
+    /** Overrides the round-trip time between two clusters, for bytes sent from now on. */
     public void setRoundTrip(ClusterName a, ClusterName b, double millis) {
         if (!(millis >= 0)) {
-            throw new IllegalArgumentException("the round-trip time must not be negative: " + millis);
+            throw new IllegalArgumentException(
+                    "the round-trip time must not be negative: " + millis);
         }
         requireSite(a);
         requireSite(b);
@@ -102,28 +104,23 @@ public final class SimulatedNetwork implements AutoCloseable {
         updateState(before -> before.withRoundTrip(a, b, millis));
     }
 
-    /**
- * Returns the current round-trip time between two clusters, ignoring faults.
- */
+    /** Returns the current round-trip time between two clusters, ignoring faults. */
     public double roundTripMillis(ClusterName a, ClusterName b) {
         if (a.equals(b)) {
             return 0;
         }
         NetworkState current = state;
         return current.roundTripMillis(a, b)
-                .orElseGet(() -> table.millis(requireSite(a).location(), requireSite(b).location()));
+                .orElseGet(
+                        () -> table.millis(requireSite(a).location(), requireSite(b).location()));
     }
 
-    /**
- * Partitions a cluster from all others.
- */
+    /** Partitions a cluster from all others. */
     public void partition(ClusterName cluster, PartitionMode mode) {
         updateFaults(cluster, "cut-" + mode, faults -> faults.withPartition(Optional.of(mode)));
     }
 
-    /**
- * Multiplies the delays to and from a cluster.
- */
+    /** Multiplies the delays to and from a cluster. */
     public void scaleDelay(ClusterName cluster, double factor) {
         if (!(factor >= 0)) {
             throw new IllegalArgumentException("the delay factor must not be negative: " + factor);
@@ -131,23 +128,20 @@ public final class SimulatedNetwork implements AutoCloseable {
         updateFaults(cluster, "slow-" + factor, faults -> faults.withDelayFactor(factor));
     }
 
-    /**
- * Ends a cluster's partition and resets its delay factor. Stalled bytes are then delivered.
- */
+    /** Ends a cluster's partition and resets its delay factor. Stalled bytes are then delivered. */
     public void heal(ClusterName cluster) {
-        updateFaults(cluster, "restored", faults -> faults.withPartition(Optional.empty()).withDelayFactor(1));
+        updateFaults(
+                cluster,
+                "restored",
+                faults -> faults.withPartition(Optional.empty()).withDelayFactor(1));
     }
 
-    /**
- * Stalls or releases a cluster's traffic, to simulate paused processes.
- */
+    /** Stalls or releases a cluster's traffic, to simulate paused processes. */
     public void setFrozen(ClusterName cluster, boolean frozen) {
         updateFaults(cluster, frozen ? "frozen" : "thawed", faults -> faults.withFrozen(frozen));
     }
 
-    /**
- * Refuses or accepts a cluster's connections, to simulate killed processes.
- */
+    /** Refuses or accepts a cluster's connections, to simulate killed processes. */
     public void setDown(ClusterName cluster, boolean down) {
         updateFaults(cluster, down ? "down" : "up", faults -> faults.withDown(down));
     }
@@ -158,9 +152,7 @@ public final class SimulatedNetwork implements AutoCloseable {
         proxies.clear();
     }
 
-    /**
- * Returns the cluster whose range contains the address, or {@link #CONTROL}.
- */
+    /** Returns the cluster whose range contains the address, or {@link #CONTROL}. */
     ClusterName clusterOf(InetAddress address) {
         String text = address.getHostAddress();
         String prefix = text.substring(0, Math.max(0, text.lastIndexOf('.')));
@@ -171,11 +163,10 @@ public final class SimulatedNetwork implements AutoCloseable {
                 .orElse(CONTROL);
     }
 
-    /**
- * Returns half the round-trip time, scaled by both clusters' delay factors.
- */
+    /** Returns half the round-trip time, scaled by both clusters' delay factors. */
     Duration oneWayDelay(ClusterName a, ClusterName b) {
-        double delayFactor = requireSite(a).faults().delayFactor() * requireSite(b).faults().delayFactor();
+        double delayFactor =
+                requireSite(a).faults().delayFactor() * requireSite(b).faults().delayFactor();
         return Duration.ofNanos((long) (roundTripMillis(a, b) / 2 * delayFactor * 1e6));
     }
 
@@ -188,8 +179,9 @@ public final class SimulatedNetwork implements AutoCloseable {
     }
 
     /**
- * Blocks while traffic between two clusters is stalled. Returns false if the connection must be reset.
- */
+     * Blocks while traffic between two clusters is stalled. Returns false if the connection must be
+     * reset.
+     */
     boolean awaitOpen(ClusterName a, ClusterName b) throws InterruptedException {
         LinkFaults.Flow flow = flow(a, b);
         if (flow == LinkFaults.Flow.STALLED) {
@@ -205,7 +197,8 @@ public final class SimulatedNetwork implements AutoCloseable {
         return flow == LinkFaults.Flow.OPEN;
     }
 
-    private void updateFaults(ClusterName cluster, String description, UnaryOperator<LinkFaults> fault) {
+    private void updateFaults(
+            ClusterName cluster, String description, UnaryOperator<LinkFaults> fault) {
         requireSite(cluster);
         LOG.info("event=network_fault cluster={} fault={}", cluster, description);
         updateState(before -> before.withFaults(cluster, fault));
@@ -216,7 +209,10 @@ public final class SimulatedNetwork implements AutoCloseable {
         NetworkState.Site site = state.sites().get(cluster);
         if (site == null) {
             throw new IllegalArgumentException(
-                    "cluster " + cluster + " is not in this network; known clusters: " + state.sites().keySet());
+                    "cluster "
+                            + cluster
+                            + " is not in this network; known clusters: "
+                            + state.sites().keySet());
         }
         return site;
     }
@@ -232,8 +228,8 @@ public final class SimulatedNetwork implements AutoCloseable {
     }
 
     /**
- * The immutable configuration of the network: clusters, their faults, and round-trip overrides.
- */
+     * The immutable configuration of the network: clusters, their faults, and round-trip overrides.
+     */
     private record NetworkState(
             Map<ClusterName, Site> sites, Map<ClusterName, Map<ClusterName, Double>> roundTrips) {
         static final NetworkState EMPTY = new NetworkState(Map.of(), Map.of());
@@ -249,7 +245,8 @@ public final class SimulatedNetwork implements AutoCloseable {
         NetworkState withFaults(ClusterName cluster, UnaryOperator<LinkFaults> fault) {
             Map<ClusterName, Site> changed = new HashMap<>(sites);
             changed.computeIfPresent(
-                    cluster, (name, site) -> new Site(site.location, site.prefix, fault.apply(site.faults)));
+                    cluster,
+                    (name, site) -> new Site(site.location, site.prefix, fault.apply(site.faults)));
             return new NetworkState(Map.copyOf(changed), roundTrips);
         }
 

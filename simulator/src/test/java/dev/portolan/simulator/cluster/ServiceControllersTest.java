@@ -83,7 +83,9 @@ class ServiceControllersTest {
 
     @Test
     void aServiceWithManyPodsHasSeveralSlices() {
-        member = new VirtualTimeMember(directory, SimulatedMemberSpec.NodeGroup.of("huge", 2, 64, 256));
+        member =
+                new VirtualTimeMember(
+                        directory, SimulatedMemberSpec.NodeGroup.of("huge", 2, 64, 256));
         member.apply(service("web", "", "http"));
         member.apply(WorkloadControllersTest.deployment("web", 150, "web:1", "10m"));
         member.advance(Duration.ofSeconds(3));

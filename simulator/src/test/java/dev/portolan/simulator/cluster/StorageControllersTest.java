@@ -156,7 +156,8 @@ class StorageControllersTest {
     }
 
     private void write(String claim, String content) throws IOException {
-        Files.writeString(member.paths.claim(VirtualTimeMember.SHOP, claim).resolve("file"), content);
+        Files.writeString(
+                member.paths.claim(VirtualTimeMember.SHOP, claim).resolve("file"), content);
     }
 
     private String read(String claim) throws IOException {

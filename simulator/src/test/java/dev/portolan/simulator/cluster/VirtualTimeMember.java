@@ -30,7 +30,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A test fixture that runs the controllers of a simulated member on the calling thread, in virtual time.
+ * A test fixture that runs the controllers of a simulated member on the calling thread, in virtual
+ * time.
  */
 final class VirtualTimeMember {
     static final Namespace SHOP = new Namespace("shop");
@@ -81,9 +82,7 @@ final class VirtualTimeMember {
         return new VirtualTimeMember(directory, NodeGroup.of("m6i.xlarge", 2, 4, 16));
     }
 
-    /**
- * Creates an object or replaces its spec, then runs the controllers until they converge.
- */
+    /** Creates an object or replaces its spec, then runs the controllers until they converge. */
     void apply(String yaml) {
         try {
             ObjectNode root = (ObjectNode) YAML.readTree(yaml);
@@ -95,7 +94,9 @@ final class VirtualTimeMember {
             }
             ResourceKey key =
                     new ResourceKey(
-                            type, namespaced ? SHOP : Namespace.NONE, metadata.path("name").asText());
+                            type,
+                            namespaced ? SHOP : Namespace.NONE,
+                            metadata.path("name").asText());
             Optional<StoredObject> existing = store.get(key, ReadConsistency.LOCAL);
             if (existing.isEmpty()) {
                 metadata.put("uid", "uid-" + key.name() + "-" + store.revision());
@@ -124,9 +125,7 @@ final class VirtualTimeMember {
         converge();
     }
 
-    /**
- * Advances virtual time, and runs the controllers at each requeue time on the way.
- */
+    /** Advances virtual time, and runs the controllers at each requeue time on the way. */
     void advance(Duration duration) {
         Instant end = now.plus(duration);
         Optional<Instant> next = loop.step(now);
@@ -145,7 +144,8 @@ final class VirtualTimeMember {
 
     StoredObject get(ResourceType type, String name) {
         Namespace namespace = type.equals(ResourceType.NAMESPACES) ? Namespace.NONE : SHOP;
-        return store.get(new ResourceKey(type, namespace, name), ReadConsistency.LOCAL).orElseThrow();
+        return store.get(new ResourceKey(type, namespace, name), ReadConsistency.LOCAL)
+                .orElseThrow();
     }
 
     List<StoredObject> list(ResourceType type) {

@@ -31,7 +31,8 @@ class WorkloadControllersTest {
     void deploymentPodsRunAfterStartDelay() {
         member.apply(deployment("web", 3, "web:1", "100m"));
         assertThat(member.list(ResourceType.PODS)).hasSize(3).noneMatch(PodFields::isRunning);
-        assertThat(member.list(ResourceType.PODS)).noneMatch(pod -> PodFields.nodeName(pod).isEmpty());
+        assertThat(member.list(ResourceType.PODS))
+                .noneMatch(pod -> PodFields.nodeName(pod).isEmpty());
 
         member.advance(Duration.ofMillis(900));
         assertThat(member.list(ResourceType.PODS)).noneMatch(PodFields::isRunning);
@@ -110,7 +111,8 @@ class WorkloadControllersTest {
                   nodeSelector: {topology.kubernetes.io/zone: eu-central-1b},
                   containers: [{name: main, image: busybox}]}}
                 """);
-        assertThat(PodFields.nodeName(member.get(ResourceType.PODS, "picky"))).isEqualTo("test-node-1");
+        assertThat(PodFields.nodeName(member.get(ResourceType.PODS, "picky")))
+                .isEqualTo("test-node-1");
     }
 
     @Test
@@ -228,7 +230,9 @@ class WorkloadControllersTest {
                                 .put("deletionTimestamp", "2026-03-01T08:00:10Z")
                                 .putArray("finalizers")
                                 .add("orphan"));
-        assertThat(member.list(ResourceType.PODS).stream().filter(pod -> OwnerLookup.of(pod).isEmpty()))
+        assertThat(
+                        member.list(ResourceType.PODS).stream()
+                                .filter(pod -> OwnerLookup.of(pod).isEmpty()))
                 .hasSize(1);
     }
 
@@ -248,7 +252,8 @@ class WorkloadControllersTest {
                 new VirtualTimeMember(
                         directory, NodeGroup.of("small", 1, 2, 8), NodeGroup.of("big", 1, 8, 32));
         member.apply(deployment("web", 1, "web:1", "1"));
-        assertThat(PodFields.nodeName(member.list(ResourceType.PODS).getFirst())).isEqualTo("test-node-1");
+        assertThat(PodFields.nodeName(member.list(ResourceType.PODS).getFirst()))
+                .isEqualTo("test-node-1");
     }
 
     private static String image(StoredObject pod) {

@@ -139,7 +139,8 @@ class PodJournalTest {
     }
 
     private PodJournalWriter writer(String cluster) {
-        return new PodJournalWriter(new ClusterName(cluster), new Namespace("shop"), "data", directory);
+        return new PodJournalWriter(
+                new ClusterName(cluster), new Namespace("shop"), "data", directory);
     }
 
     private static WriteGate openGate(long epoch) {

@@ -16,12 +16,11 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
- * Generates {@code round-trips.csv} from published measurements. {@code main} takes the directory of the three source files and prints the table.
+ * Generates {@code round-trips.csv} from published measurements. {@code main} takes the directory
+ * of the three source files and prints the table.
  */
 final class RoundTripDerivation {
-    /**
- * The latency added for crossing from one cloud's network into another's.
- */
+    /** The latency added for crossing from one cloud's network into another's. */
     static final double PEERING_MILLIS = 2.0;
 
     private static final String HEADER =
@@ -38,8 +37,9 @@ final class RoundTripDerivation {
                     .formatted(PEERING_MILLIS);
 
     /**
- * Regions by metropolitan area. Starred regions appear in the table; the others only contribute to estimates.
- */
+     * Regions by metropolitan area. Starred regions appear in the table; the others only contribute
+     * to estimates.
+     */
     private static final String METROS =
             """
             virginia   aws/us-east-1* gcp/us-east4* azure/eastus*
@@ -71,7 +71,8 @@ final class RoundTripDerivation {
                 if (!fields[0].equals("from")) {
                     measuredMillis.put(
                             pairKey(
-                                    new CloudRegion(file.getKey(), fields[0].toLowerCase(Locale.ROOT)),
+                                    new CloudRegion(
+                                            file.getKey(), fields[0].toLowerCase(Locale.ROOT)),
                                     new CloudRegion(
                                             file.getKey(), fields[1].toLowerCase(Locale.ROOT))),
                             Double.valueOf(fields[2]));
@@ -120,9 +121,11 @@ final class RoundTripDerivation {
                         .sorted()
                         .toArray();
         if (comparable.length == 0) {
-            throw new IllegalStateException("no measurement from which to estimate " + from + " to " + to);
+            throw new IllegalStateException(
+                    "no measurement from which to estimate " + from + " to " + to);
         }
-        double median = (comparable[(comparable.length - 1) / 2] + comparable[comparable.length / 2]) / 2;
+        double median =
+                (comparable[(comparable.length - 1) / 2] + comparable[comparable.length / 2]) / 2;
         double peering = from.provider().equals(to.provider()) ? 0 : PEERING_MILLIS;
         return new RoundTrip(from, to, median + peering, Source.ESTIMATE);
     }

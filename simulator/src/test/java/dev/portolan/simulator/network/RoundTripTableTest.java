@@ -49,7 +49,8 @@ class RoundTripTableTest {
     void bundledTableMatchesDerivationFromPublishedMeasurements() throws IOException {
         Optional<Path> directory = findMeasurementsDirectory();
         Assumptions.assumeTrue(
-                directory.isPresent(), "shared/data/latency is absent: the table is not re-derived");
+                directory.isPresent(),
+                "shared/data/latency is absent: the table is not re-derived");
         try (var resource = RoundTripTable.class.getResourceAsStream("round-trips.csv")) {
             String checkedIn =
                     new String(

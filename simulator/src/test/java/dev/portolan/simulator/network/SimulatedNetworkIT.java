@@ -24,9 +24,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.Random;
 
-/**
- * Tests the simulated network with real connections through its proxies to an echo server.
- */
+/** Tests the simulated network with real connections through its proxies to an echo server. */
 @Timeout(60)
 class SimulatedNetworkIT {
     private static final ClusterName FRANKFURT = new ClusterName("frankfurt");
@@ -65,7 +63,8 @@ class SimulatedNetworkIT {
         assertThat(measureRoundTripMillis("127.50.1.1")).isBetween(157.6, 400.0);
         assertThat(measureRoundTripMillis("127.50.2.1")).isLessThan(150.0);
         double controlMillis = network.roundTripMillis(SimulatedNetwork.CONTROL, OREGON);
-        assertThat(measureRoundTripMillis("127.0.0.1")).isBetween(controlMillis, controlMillis + 250);
+        assertThat(measureRoundTripMillis("127.0.0.1"))
+                .isBetween(controlMillis, controlMillis + 250);
     }
 
     @Test
@@ -127,7 +126,8 @@ class SimulatedNetworkIT {
     @Test
     void partitionAlsoBlocksOutgoingConnections() throws IOException {
         network.partition(FRANKFURT, PartitionMode.REFUSE);
-        assertThatThrownBy(() -> measureRoundTripMillis("127.50.1.1")).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> measureRoundTripMillis("127.50.1.1"))
+                .isInstanceOf(IOException.class);
         network.setRoundTrip(SimulatedNetwork.CONTROL, OREGON, 2);
         assertThat(measureRoundTripMillis("127.0.0.1")).isLessThan(150);
     }
@@ -160,9 +160,7 @@ class SimulatedNetworkIT {
         }
     }
 
-    /**
- * Returns the minimum of five measurements, because the machine may be busy.
- */
+    /** Returns the minimum of five measurements, because the machine may be busy. */
     private static double measureRoundTripMillis(Socket socket) throws IOException {
         double minMillis = Double.MAX_VALUE;
         for (int i = 0; i < 5; i++) {

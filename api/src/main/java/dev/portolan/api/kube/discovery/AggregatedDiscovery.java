@@ -10,19 +10,25 @@ import dev.portolan.api.schema.ServedKind;
 import java.util.List;
 
 /**
- * The renderer of aggregated discovery ({@code APIGroupDiscoveryList}), which lists all resources in two documents: one for the core group and one for the others.
- * @see <a href="https://github.com/kubernetes/enhancements/tree/master/keps/sig-api-machinery/3352-aggregated-discovery">KEP-3352</a>
+ * The renderer of aggregated discovery ({@code APIGroupDiscoveryList}), which lists all resources
+ * in two documents: one for the core group and one for the others.
+ *
+ * @see <a
+ *     href="https://github.com/kubernetes/enhancements/tree/master/keps/sig-api-machinery/3352-aggregated-discovery">KEP-3352</a>
  */
 final class AggregatedDiscovery {
     private AggregatedDiscovery() {}
 
     /**
- * Renders {@code /api} if {@code core} is true, otherwise {@code /apis}.
- * @param version the discovery API version; {@code v2} and {@code v2beta1} have the same structure
- */
+     * Renders {@code /api} if {@code core} is true, otherwise {@code /apis}.
+     *
+     * @param version the discovery API version; {@code v2} and {@code v2beta1} have the same
+     *     structure
+     */
     static ObjectNode document(KindRegistry kinds, boolean core, String version) {
         ObjectNode document =
-                ResponseJson.newTypedObject("apidiscovery.k8s.io/" + version, "APIGroupDiscoveryList");
+                ResponseJson.newTypedObject(
+                        "apidiscovery.k8s.io/" + version, "APIGroupDiscoveryList");
         ArrayNode items = document.putArray("items");
         for (String group : kinds.groups()) {
             if (group.isEmpty() == core) {
@@ -66,7 +72,8 @@ final class AggregatedDiscovery {
             subresources.add(subresource("scale", responseKind("autoscaling", "v1", "Scale")));
         }
         if (kind.hasStatus()) {
-            subresources.add(subresource("status", responseKind(kind.group(), kind.version(), kind.kind())));
+            subresources.add(
+                    subresource("status", responseKind(kind.group(), kind.version(), kind.kind())));
         }
         if (!subresources.isEmpty()) {
             resource.set("subresources", subresources);
@@ -82,7 +89,10 @@ final class AggregatedDiscovery {
     }
 
     private static ObjectNode responseKind(String group, String version, String kind) {
-        return ResponseJson.newObject().put("group", group).put("version", version).put("kind", kind);
+        return ResponseJson.newObject()
+                .put("group", group)
+                .put("version", version)
+                .put("kind", kind);
     }
 
     private static void addAll(ArrayNode array, List<String> values) {

@@ -1,10 +1,10 @@
 package dev.portolan.api.kube.discovery;
 
 import dev.portolan.api.kube.protocol.AcceptHeader;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.OpenApiDocuments;
@@ -15,14 +15,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The handler for API discovery, OpenAPI and {@code /version}. Each document is rendered once and cached. Thread-safe.
+ * The handler for API discovery, OpenAPI and {@code /version}. Each document is rendered once and
+ * cached. Thread-safe.
  */
 public final class ApiDiscoveryHandler {
     private static final String OPENAPI_V3 = "/openapi/v3/";
 
-    /**
- * Older clients request OpenAPI v2 in this media type and accept an empty document.
- */
+    /** Older clients request OpenAPI v2 in this media type and accept an empty document. */
     private static final String OPENAPI_V2_TYPE =
             "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
@@ -44,12 +43,11 @@ public final class ApiDiscoveryHandler {
         return version;
     }
 
-    /**
- * Serves {@code /api} or {@code /apis}, as aggregated discovery if the client accepts that.
- */
+    /** Serves {@code /api} or {@code /apis}, as aggregated discovery if the client accepts that. */
     public ApiResponse.Buffered root(boolean core, ApiRequest request) {
         String path = core ? "/api" : "/apis";
-        AcceptHeader.MediaType mediaType = AcceptHeader.parse(request.accept()).negotiateJson("APIGroupDiscoveryList");
+        AcceptHeader.MediaType mediaType =
+                AcceptHeader.parse(request.accept()).negotiateJson("APIGroupDiscoveryList");
         String discoveryVersion = mediaType.parameter("v");
         if (mediaType.parameter("g").equals("apidiscovery.k8s.io")
                 && AGGREGATED_VERSIONS.contains(discoveryVersion)) {
@@ -75,33 +73,33 @@ public final class ApiDiscoveryHandler {
                                         : LegacyDiscovery.groups(kinds)));
     }
 
-    /**
- * Serves {@code /apis/GROUP}.
- */
+    /** Serves {@code /apis/GROUP}. */
     public ApiResponse.Buffered group(String group) {
         if (group.isEmpty() || !kinds.groups().contains(group)) {
             throw ApiErrors.pathNotFound();
         }
         return responseCache.computeIfAbsent(
-                "/apis/" + group, key -> ApiResponse.json(200, LegacyDiscovery.group(kinds, group)));
+                "/apis/" + group,
+                key -> ApiResponse.json(200, LegacyDiscovery.group(kinds, group)));
     }
 
-    /**
- * Serves {@code /apis/GROUP/VERSION} or {@code /api/v1}.
- */
+    /** Serves {@code /apis/GROUP/VERSION} or {@code /api/v1}. */
     public ApiResponse.Buffered resources(String group, String groupVersion) {
         if (!kinds.versions(group).contains(groupVersion)) {
             throw ApiErrors.pathNotFound();
         }
         return responseCache.computeIfAbsent(
                 "/" + group + "/" + groupVersion,
-                key -> ApiResponse.json(200, LegacyDiscovery.resources(kinds, group, groupVersion)));
+                key ->
+                        ApiResponse.json(
+                                200, LegacyDiscovery.resources(kinds, group, groupVersion)));
     }
 
     /**
- * Serves {@code /openapi/v2}, {@code /openapi/v3} and the documents under the latter.
- * @throws ApiException 404 for an unknown document
- */
+     * Serves {@code /openapi/v2}, {@code /openapi/v3} and the documents under the latter.
+     *
+     * @throws ApiException 404 for an unknown document
+     */
     public ApiResponse.Buffered openApi(ApiRequest request) {
         String path = request.path();
         if (path.equals("/openapi/v2")) {

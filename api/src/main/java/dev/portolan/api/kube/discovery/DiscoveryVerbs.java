@@ -5,9 +5,7 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 
-/**
- * The verbs that API discovery advertises for resources and subresources.
- */
+/** The verbs that API discovery advertises for resources and subresources. */
 final class DiscoveryVerbs {
     private static final List<String> RESOURCE_VERBS =
             List.of(

@@ -10,14 +10,13 @@ import dev.portolan.api.schema.ServedKind;
 import java.util.List;
 
 /**
- * The renderer of unaggregated discovery, with one document per group and version. Older clients use it, and so do clients that need only one group.
+ * The renderer of unaggregated discovery, with one document per group and version. Older clients
+ * use it, and so do clients that need only one group.
  */
 final class LegacyDiscovery {
     private LegacyDiscovery() {}
 
-    /**
- * Renders {@code /api}.
- */
+    /** Renders {@code /api}. */
     static ObjectNode coreVersions(KindRegistry kinds) {
         ObjectNode document = ResponseJson.newObject().put("kind", "APIVersions");
         addAll(document.putArray("versions"), kinds.versions(""));
@@ -25,9 +24,7 @@ final class LegacyDiscovery {
         return document;
     }
 
-    /**
- * Renders {@code /apis}.
- */
+    /** Renders {@code /apis}. */
     static ObjectNode groups(KindRegistry kinds) {
         ObjectNode document =
                 ResponseJson.newObject().put("kind", "APIGroupList").put("apiVersion", "v1");
@@ -38,18 +35,15 @@ final class LegacyDiscovery {
         return document;
     }
 
-    /**
- * Renders {@code /apis/GROUP}.
- */
+    /** Renders {@code /apis/GROUP}. */
     static ObjectNode group(KindRegistry kinds, String group) {
-        ObjectNode document = ResponseJson.newObject().put("kind", "APIGroup").put("apiVersion", "v1");
+        ObjectNode document =
+                ResponseJson.newObject().put("kind", "APIGroup").put("apiVersion", "v1");
         document.setAll(groupEntry(kinds, group));
         return document;
     }
 
-    /**
- * Renders {@code /apis/GROUP/VERSION} or {@code /api/v1}.
- */
+    /** Renders {@code /apis/GROUP/VERSION} or {@code /api/v1}. */
     static ObjectNode resources(KindRegistry kinds, String group, String version) {
         ObjectNode document =
                 ResponseJson.newObject().put("kind", "APIResourceList").put("apiVersion", "v1");
@@ -57,7 +51,8 @@ final class LegacyDiscovery {
         ArrayNode resources = document.putArray("resources");
         for (ServedKind kind : kinds.kinds(group, version)) {
             ObjectNode resource =
-                    addResource(resources, kind.plural(), kind, kind.kind(), DiscoveryVerbs.of(kind));
+                    addResource(
+                            resources, kind.plural(), kind, kind.kind(), DiscoveryVerbs.of(kind));
             resource.put("singularName", kind.names().singular());
             if (!kind.names().shortNames().isEmpty()) {
                 addAll(resource.putArray("shortNames"), kind.names().shortNames());
@@ -66,12 +61,22 @@ final class LegacyDiscovery {
                 addAll(resource.putArray("categories"), kind.names().categories());
             }
             if (kind.scale().isPresent()) {
-                addResource(resources, kind.plural() + "/scale", kind, "Scale", DiscoveryVerbs.SUBRESOURCE_VERBS)
+                addResource(
+                                resources,
+                                kind.plural() + "/scale",
+                                kind,
+                                "Scale",
+                                DiscoveryVerbs.SUBRESOURCE_VERBS)
                         .put("group", "autoscaling")
                         .put("version", "v1");
             }
             if (kind.hasStatus()) {
-                addResource(resources, kind.plural() + "/status", kind, kind.kind(), DiscoveryVerbs.SUBRESOURCE_VERBS);
+                addResource(
+                        resources,
+                        kind.plural() + "/status",
+                        kind,
+                        kind.kind(),
+                        DiscoveryVerbs.SUBRESOURCE_VERBS);
             }
         }
         return document;

@@ -7,23 +7,24 @@ import dev.portolan.api.kube.protocol.ResponseJson;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The renderer of {@code /version}, which {@code kubectl version} prints as the server version.
- */
+/** The renderer of {@code /version}, which {@code kubectl version} prints as the server version. */
 final class VersionDocument {
     private static final Pattern VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\..*");
 
     private VersionDocument() {}
 
     /**
- * Renders the document.
- * @param gitVersion the Kubernetes version to report, such as {@code v1.32.5}
- */
+     * Renders the document.
+     *
+     * @param gitVersion the Kubernetes version to report, such as {@code v1.32.5}
+     */
     static ObjectNode of(String gitVersion) {
         Matcher matcher = VERSION.matcher(gitVersion);
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "expected a Kubernetes version such as v1.32.5, but got \"" + gitVersion + "\"");
+                    "expected a Kubernetes version such as v1.32.5, but got \""
+                            + gitVersion
+                            + "\"");
         }
         return ResponseJson.newObject()
                 .put("major", matcher.group(1))

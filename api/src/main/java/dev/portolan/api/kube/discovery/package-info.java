@@ -1,5 +1,6 @@
 /**
- * Kubernetes API discovery: the served groups, versions and resources, the OpenAPI documents, and the server version.
+ * Kubernetes API discovery: the served groups, versions and resources, the OpenAPI documents, and
+ * the server version.
  */
 @NullMarked
 package dev.portolan.api.kube.discovery;

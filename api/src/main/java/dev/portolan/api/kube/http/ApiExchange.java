@@ -5,10 +5,10 @@ import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.kube.protocol.AcceptHeader;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.FailureStatus;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.FailureStatus;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -34,15 +34,14 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * One HTTP request, from flow-control admission to the last byte of its response. The exchange starts on the event loop, and {@link #serve} runs on a virtual thread.
+ * One HTTP request, from flow-control admission to the last byte of its response. The exchange
+ * starts on the event loop, and {@link #serve} runs on a virtual thread.
  */
 final class ApiExchange {
     private static final Logger LOG = LoggerFactory.getLogger(ApiExchange.class);
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-    /**
- * Limits a WebSocket ping flood: each ping queues a pong, even if the client reads nothing.
- */
+    /** Limits a WebSocket ping flood: each ping queues a pong, even if the client reads nothing. */
     private static final int MAX_FRAMES_WHILE_STALLED = 16;
 
     private final Context context;
@@ -83,8 +82,8 @@ final class ApiExchange {
     }
 
     /**
- * Waits for the body and for flow control, sends the handler's response, and closes the permit.
- */
+     * Waits for the body and for flow control, sends the handler's response, and closes the permit.
+     */
     void serve(RequestBody body, Function<byte[], ApiResponse> handler) {
         try (permit) {
             switch (computeResponse(body, handler)) {
@@ -110,7 +109,8 @@ final class ApiExchange {
             throws InterruptedException {
         try {
             byte[] bytes = body.await(timeouts.body());
-            ApiResponse response = permit.execute(() -> compressIfLarge(recordInAudit(handler.apply(bytes))));
+            ApiResponse response =
+                    permit.execute(() -> compressIfLarge(recordInAudit(handler.apply(bytes))));
             if (response instanceof ApiResponse.Stream) {
                 permit.startWatch();
                 audit.responseStarted();
@@ -126,9 +126,7 @@ final class ApiExchange {
         }
     }
 
-    /**
- * Audits a response before it is sent, so that a client cannot delay or avoid the record.
- */
+    /** Audits a response before it is sent, so that a client cannot delay or avoid the record. */
     private ApiResponse recordInAudit(ApiResponse response) {
         switch (response) {
             case ApiResponse.Buffered buffered -> audit.completed(buffered);
@@ -144,7 +142,9 @@ final class ApiExchange {
                 && acceptsGzip()) {
             try (var gzip = new GzipEncoder()) {
                 return new ApiResponse.Buffered(
-                                buffered.code(), buffered.headers(), gzip.encode(buffered.body(), true))
+                                buffered.code(),
+                                buffered.headers(),
+                                gzip.encode(buffered.body(), true))
                         .withHeader(new ApiResponse.Header("Content-Encoding", "gzip"));
             }
         }
@@ -165,8 +165,9 @@ final class ApiExchange {
 
         permit.reserveOutput(buffered.body().length);
         try {
-            writer.write(
-                    () -> prepareResponse(buffered.code(), buffered.headers()).end(Buffer.buffer(buffered.body())));
+            writer.write(() ->
+                    prepareResponse(buffered.code(), buffered.headers())
+                            .end(Buffer.buffer(buffered.body())));
         } finally {
             permit.releaseOutput(buffered.body().length);
         }
@@ -185,12 +186,16 @@ final class ApiExchange {
     }
 
     private void sendChunks(
-            ApiResponse.Chunked list, List<ApiResponse.Header> headers, UnaryOperator<byte[]> encoding)
+            ApiResponse.Chunked list,
+            List<ApiResponse.Header> headers,
+            UnaryOperator<byte[]> encoding)
             throws InterruptedException {
         HttpServerResponse response = request.response();
-        var sink = new ConnectionSink(permit, writer, chunk -> response.write(Buffer.buffer(chunk)));
+        var sink =
+                new ConnectionSink(permit, writer, chunk -> response.write(Buffer.buffer(chunk)));
         long deadline = System.nanoTime() + timeouts.list().toNanos();
-        boolean open = writer.write(() -> prepareResponse(200, headers).setChunked(true).writeHead());
+        boolean open =
+                writer.write(() -> prepareResponse(200, headers).setChunked(true).writeHead());
         try {
             while (open && list.chunks().hasNext() && System.nanoTime() - deadline < 0) {
                 open =
@@ -287,8 +292,9 @@ final class ApiExchange {
     }
 
     /**
- * Runs a watch. Throttling and shutdown end it cleanly, so that the client resumes from its last event.
- */
+     * Runs a watch. Throttling and shutdown end it cleanly, so that the client resumes from its
+     * last event.
+     */
     private void runWatch(ApiResponse.Stream stream, ConnectionSink sink) {
         try {
             stream.source().run(sink);

@@ -1,6 +1,5 @@
 package dev.portolan.api.kube.http;
 
-import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.access.Impersonation;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
@@ -8,10 +7,11 @@ import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.kube.KubernetesApi;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.RequestUrl;
+import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.security.AuthenticationResult;
 import dev.portolan.api.security.RequestAuthenticator;
 import dev.portolan.api.security.UserIdentity;
@@ -32,7 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The HTTP entry point of the Kubernetes API. It authenticates each request on the event loop, applies flow control, and runs {@link KubernetesApi} on a virtual thread.
+ * The HTTP entry point of the Kubernetes API. It authenticates each request on the event loop,
+ * applies flow control, and runs {@link KubernetesApi} on a virtual thread.
  */
 public final class ApiHttpHandler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiHttpHandler.class);
@@ -46,9 +47,10 @@ public final class ApiHttpHandler implements AutoCloseable {
     private final ExecutorService executor;
 
     /**
- * Creates the handler.
- * @param name the prefix of thread names
- */
+     * Creates the handler.
+     *
+     * @param name the prefix of thread names
+     */
     public ApiHttpHandler(
             Vertx vertx,
             String name,
@@ -130,9 +132,7 @@ public final class ApiHttpHandler implements AutoCloseable {
         return value == null ? "" : value;
     }
 
-    /**
- * Interrupts running requests, including watches, and waits briefly for them to end.
- */
+    /** Interrupts running requests, including watches, and waits briefly for them to end. */
     @Override
     public void close() {
         executor.shutdownNow();

@@ -12,7 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A sink that writes a streamed response one chunk at a time, within the user's flow-control limit on buffered bytes.
+ * A sink that writes a streamed response one chunk at a time, within the user's flow-control limit
+ * on buffered bytes.
  */
 final class ConnectionSink implements WatchEventSource.Sink {
     private final RequestPermit permit;
@@ -23,9 +24,10 @@ final class ConnectionSink implements WatchEventSource.Sink {
     private @Nullable Runnable closeAction;
 
     /**
- * Creates the sink.
- * @param transport writes one chunk; called on the event loop
- */
+     * Creates the sink.
+     *
+     * @param transport writes one chunk; called on the event loop
+     */
     ConnectionSink(
             RequestPermit permit, ResponseWriter writer, Function<byte[], Future<?>> transport) {
         this.permit = permit;
@@ -60,9 +62,7 @@ final class ConnectionSink implements WatchEventSource.Sink {
         }
     }
 
-    /**
- * Marks the connection as closed and runs the close action once.
- */
+    /** Marks the connection as closed and runs the close action once. */
     void close() {
         Runnable action;
         synchronized (lock) {

@@ -7,7 +7,8 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * A gzip compressor for one response, fed chunk by chunk. Like Kubernetes, it uses the fastest level. Not thread-safe.
+ * A gzip compressor for one response, fed chunk by chunk. Like Kubernetes, it uses the fastest
+ * level. Not thread-safe.
  */
 final class GzipEncoder implements AutoCloseable {
     /** Smaller responses are not compressed, as in Kubernetes. */
@@ -23,9 +24,7 @@ final class GzipEncoder implements AutoCloseable {
         }
     }
 
-    /**
- * Compresses a chunk and returns the output that is ready so far.
- */
+    /** Compresses a chunk and returns the output that is ready so far. */
     byte[] encode(byte[] chunk, boolean isLast) {
         try {
             gzip.write(chunk);
@@ -50,8 +49,9 @@ final class GzipEncoder implements AutoCloseable {
         }
 
         /**
- * Returns the pending output and replaces the buffer, so that a stalled response does not retain a large one.
- */
+         * Returns the pending output and replaces the buffer, so that a stalled response does not
+         * retain a large one.
+         */
         byte[] drain() {
             byte[] ready = ((ByteArrayOutputStream) out).toByteArray();
             out = new ByteArrayOutputStream();

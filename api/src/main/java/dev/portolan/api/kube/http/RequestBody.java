@@ -2,9 +2,9 @@ package dev.portolan.api.kube.http;
 
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.ApiErrors;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -17,12 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A request body that is collected on the event loop, within the size limit and the user's flow-control limit.
+ * A request body that is collected on the event loop, within the size limit and the user's
+ * flow-control limit.
  */
 final class RequestBody {
-    /**
- * The same limit as in Kubernetes.
- */
+    /** The same limit as in Kubernetes. */
     private static final int MAX_BYTES = 3 * 1024 * 1024;
 
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
@@ -31,9 +30,11 @@ final class RequestBody {
     private RequestBody() {}
 
     /**
- * Admits the request and starts reading. The body of a rejected request is read and discarded, so that the client receives the response.
- * @param expectsBody false to complete immediately with an empty body
- */
+     * Admits the request and starts reading. The body of a rejected request is read and discarded,
+     * so that the client receives the response.
+     *
+     * @param expectsBody false to complete immediately with an empty body
+     */
     static RequestBody read(HttpServerRequest request, RequestPermit permit, boolean expectsBody) {
         var body = new RequestBody();
         try {
@@ -54,10 +55,11 @@ final class RequestBody {
     }
 
     /**
- * Waits for the whole body.
- * @throws ApiException 400 if it is incomplete, 408 on timeout, 413 if it is too large
- * @throws ThrottledException if the user has reached a flow-control limit
- */
+     * Waits for the whole body.
+     *
+     * @throws ApiException 400 if it is incomplete, 408 on timeout, 413 if it is too large
+     * @throws ThrottledException if the user has reached a flow-control limit
+     */
     byte[] await(Duration timeout) throws InterruptedException {
         try {
             return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * A blocking writer of one HTTP response, for use on a virtual thread. If a write times out because the client does not read, the response is aborted and its buffers are freed.
+ * A blocking writer of one HTTP response, for use on a virtual thread. If a write times out because
+ * the client does not read, the response is aborted and its buffers are freed.
  */
 final class ResponseWriter {
     private final Duration timeout;
@@ -34,9 +35,7 @@ final class ResponseWriter {
         this.connection = connection;
     }
 
-    /**
- * Runs a write on the event loop, and returns true if it succeeded within the timeout.
- */
+    /** Runs a write on the event loop, and returns true if it succeeded within the timeout. */
     boolean write(Supplier<Future<?>> write) throws InterruptedException {
         CompletableFuture<Boolean> written = start(write);
         if (awaitCompletion(written)) {
@@ -46,9 +45,7 @@ final class ResponseWriter {
         return false;
     }
 
-    /**
- * Aborts the response so that the client cannot mistake it for a complete one.
- */
+    /** Aborts the response so that the client cannot mistake it for a complete one. */
     void abort() throws InterruptedException {
         // On HTTP/2, reset only this stream. Close the connection if even the reset cannot be sent.
         if (request.version() != HttpVersion.HTTP_2
@@ -70,7 +67,8 @@ final class ResponseWriter {
         return written;
     }
 
-    private boolean awaitCompletion(CompletableFuture<Boolean> written) throws InterruptedException {
+    private boolean awaitCompletion(CompletableFuture<Boolean> written)
+            throws InterruptedException {
         try {
             written.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;

@@ -13,7 +13,8 @@ import dev.portolan.api.schema.JsonTreeLimits;
 import java.io.IOException;
 
 /**
- * A parser for untrusted protobuf. It checks the depth and the number of values before building a message, because two bytes on the wire can take 200 in memory.
+ * A parser for untrusted protobuf. It checks the depth and the number of values before building a
+ * message, because two bytes on the wire can take 200 in memory.
  */
 final class BoundedProtobufParser {
     private int valueCount;
@@ -21,9 +22,10 @@ final class BoundedProtobufParser {
     private BoundedProtobufParser() {}
 
     /**
- * Parses a message.
- * @throws IOException if the message is malformed or exceeds {@link JsonTreeLimits}
- */
+     * Parses a message.
+     *
+     * @throws IOException if the message is malformed or exceeds {@link JsonTreeLimits}
+     */
     static Message parse(Descriptor type, ByteString bytes) throws IOException {
         new BoundedProtobufParser().scan(type, bytes.newCodedInput(), 0);
         return DynamicMessage.parseFrom(type, bytes);

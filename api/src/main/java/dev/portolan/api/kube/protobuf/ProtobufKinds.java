@@ -17,23 +17,23 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The protobuf descriptors of the built-in Kubernetes kinds, loaded from a bundled descriptor set. The test class {@code ProtobufDescriptors} generates that file.
+ * The protobuf descriptors of the built-in Kubernetes kinds, loaded from a bundled descriptor set.
+ * The test class {@code ProtobufDescriptors} generates that file.
  */
 final class ProtobufKinds {
     static final String RESOURCE = "kubernetes-descriptors.binpb.gz";
     static final String META_PACKAGE = "k8s.io.apimachinery.pkg.apis.meta.v1.";
     private static final Map<String, Descriptor> MESSAGES = load();
 
-    /**
- * The message that wraps every protobuf body.
- */
+    /** The message that wraps every protobuf body. */
     static final Descriptor ENVELOPE = message("k8s.io.apimachinery.pkg.runtime.Unknown");
 
     private ProtobufKinds() {}
 
     /**
- * Finds the descriptor of a kind. Kinds such as DeleteOptions are valid in every group, but defined only in {@code meta.v1}.
- */
+     * Finds the descriptor of a kind. Kinds such as DeleteOptions are valid in every group, but
+     * defined only in {@code meta.v1}.
+     */
     static Optional<Descriptor> find(String apiVersion, String kind) {
         int slash = apiVersion.indexOf('/');
         String group = slash < 0 ? "core" : apiVersion.substring(0, slash).split("\\.", 2)[0];
@@ -46,9 +46,10 @@ final class ProtobufKinds {
     }
 
     /**
- * Returns the descriptor with a fully qualified name.
- * @throws NullPointerException if the name is unknown
- */
+     * Returns the descriptor with a fully qualified name.
+     *
+     * @throws NullPointerException if the name is unknown
+     */
     static Descriptor message(String name) {
         return Objects.requireNonNull(MESSAGES.get(name), name);
     }
@@ -74,7 +75,8 @@ final class ProtobufKinds {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + RESOURCE, e);
         } catch (DescriptorValidationException e) {
-            throw new IllegalStateException(RESOURCE + " is invalid: each file must come after its imports", e);
+            throw new IllegalStateException(
+                    RESOURCE + " is invalid: each file must come after its imports", e);
         }
     }
 }

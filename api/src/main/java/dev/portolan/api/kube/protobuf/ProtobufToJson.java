@@ -21,15 +21,15 @@ import java.util.Set;
 
 /**
  * A converter from Kubernetes protobuf messages to the API's JSON.
- * 
- * <p>Go clients encode every non-pointer field in protobuf, including zero values that {@code omitempty} drops from JSON. The converter therefore drops zero values, except in known pointer fields.
+ *
+ * <p>Go clients encode every non-pointer field in protobuf, including zero values that {@code
+ * omitempty} drops from JSON. The converter therefore drops zero values, except in known pointer
+ * fields.
  */
 final class ProtobufToJson {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    /**
- * Fields whose content is inlined into the parent object in JSON.
- */
+    /** Fields whose content is inlined into the parent object in JSON. */
     static final Set<String> INLINED_FIELDS =
             Set.of(
                     "volumeSource",
@@ -39,14 +39,10 @@ final class ProtobufToJson {
                     "localObjectReference",
                     "ingressRuleValue");
 
-    /**
- * The JSON names that differ from their protobuf names.
- */
+    /** The JSON names that differ from their protobuf names. */
     private static final Map<String, String> JSON_NAMES = Map.of("aPIGroup", "apiGroup");
 
-    /**
- * Fields that are pointers in Go, so that zero, false or empty differs from absent.
- */
+    /** Fields that are pointers in Go, so that zero, false or empty differs from absent. */
     private static final Set<String> POINTER_FIELDS =
             Set.of(
                     "activeDeadlineSeconds",
@@ -98,15 +94,17 @@ final class ProtobufToJson {
     private ProtobufToJson() {}
 
     /**
- * Converts a message to a JSON object.
- * @throws InvalidProtocolBufferException if embedded JSON is malformed
- */
+     * Converts a message to a JSON object.
+     *
+     * @throws InvalidProtocolBufferException if embedded JSON is malformed
+     */
     static ObjectNode toObject(Message message) throws InvalidProtocolBufferException {
         ObjectNode object = NODES.objectNode();
         for (var entry : message.getAllFields().entrySet()) {
             FieldDescriptor field = entry.getKey();
             if (entry.getValue() instanceof List<?> items) {
-                object.set(field.getName(), field.isMapField() ? toMap(items) : toArray(field, items));
+                object.set(
+                        field.getName(), field.isMapField() ? toMap(items) : toArray(field, items));
                 continue;
             }
             JsonNode value = toValue(field, entry.getValue());
@@ -181,8 +179,10 @@ final class ProtobufToJson {
                     ((Number) field(message, "type")).longValue() == 0
                             ? NODES.numberNode(((Number) field(message, "intVal")).intValue())
                             : NODES.textNode(field(message, "strVal").toString());
-            case "k8s.io.apimachinery.pkg.runtime.RawExtension" -> parseEmbeddedJson(field(message, "raw"));
-            case "k8s.io.apimachinery.pkg.apis.meta.v1.FieldsV1" -> parseEmbeddedJson(field(message, "Raw"));
+            case "k8s.io.apimachinery.pkg.runtime.RawExtension" ->
+                    parseEmbeddedJson(field(message, "raw"));
+            case "k8s.io.apimachinery.pkg.apis.meta.v1.FieldsV1" ->
+                    parseEmbeddedJson(field(message, "Raw"));
             case "k8s.io.api.authentication.v1.ExtraValue",
                     "k8s.io.api.authorization.v1.ExtraValue",
                     "k8s.io.apimachinery.pkg.apis.meta.v1.Verbs" ->

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Factories for the standard Kubernetes API errors. Reasons and messages follow kube-apiserver, because clients match on them.
+ * Factories for the standard Kubernetes API errors. Reasons and messages follow kube-apiserver,
+ * because clients match on them.
  */
 public final class ApiErrors {
     private static final int RETRY_SECONDS = 1;
@@ -29,12 +30,14 @@ public final class ApiErrors {
 
     public static ApiException pathNotFound() {
         return new ApiException(
-                new FailureStatus(404, "NotFound", "the server could not find the requested resource"));
+                new FailureStatus(
+                        404, "NotFound", "the server could not find the requested resource"));
     }
 
     public static ApiException notFound(ResourceKey key) {
         return new ApiException(
-                new FailureStatus(404, "NotFound", describe(key) + " not found").withSubject(subject(key)));
+                new FailureStatus(404, "NotFound", describe(key) + " not found")
+                        .withSubject(subject(key)));
     }
 
     public static ApiException alreadyExists(ResourceKey key) {
@@ -52,9 +55,7 @@ public final class ApiErrors {
                         .withSubject(subject(key)));
     }
 
-    /**
- * Returns the 409 error for an optimistic concurrency conflict.
- */
+    /** Returns the 409 error for an optimistic concurrency conflict. */
     public static ApiException staleResourceVersion(ResourceKey key) {
         return conflict(
                 key,
@@ -68,10 +69,9 @@ public final class ApiErrors {
                         .withSubject(subject(key)));
     }
 
-    /**
- * Returns the 422 error for an object that fails validation.
- */
-    public static ApiException invalid(String group, String kind, String name, List<StatusCause> causes) {
+    /** Returns the 422 error for an object that fails validation. */
+    public static ApiException invalid(
+            String group, String kind, String name, List<StatusCause> causes) {
         String causeText =
                 causes.stream()
                         .map(cause -> cause.field() + ": " + cause.message())
@@ -122,14 +122,15 @@ public final class ApiErrors {
         return new FailureStatus(500, "InternalError", "Internal error occurred: " + detail);
     }
 
-    /**
- * Maps a store error to a Status.
- */
+    /** Maps a store error to a Status. */
     public static FailureStatus fromStoreException(StoreException e) {
         String message = String.valueOf(e.getMessage());
         return switch (e.reason()) {
             case UNAVAILABLE, CLOSED ->
-                    new FailureStatus(503, "ServiceUnavailable", "the request had no effect: " + message)
+                    new FailureStatus(
+                                    503,
+                                    "ServiceUnavailable",
+                                    "the request had no effect: " + message)
                             .withRetryAfter(RETRY_SECONDS);
             case AMBIGUOUS ->
                     new FailureStatus(

@@ -1,8 +1,6 @@
 package dev.portolan.api.kube.protocol;
 
-/**
- * The rejection of an API request, with the Status to send to the client.
- */
+/** The rejection of an API request, with the Status to send to the client. */
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

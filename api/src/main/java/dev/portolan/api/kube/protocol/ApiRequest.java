@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /**
  * An authenticated HTTP request with its complete body.
+ *
  * @param method the HTTP method in upper case
  * @param path the decoded path, without the query
  * @param query the decoded parameters, each with its values in order
@@ -31,9 +32,7 @@ public record ApiRequest(
         query = Map.copyOf(query);
     }
 
-    /**
- * Returns the first value of a query parameter, unless it is absent or empty.
- */
+    /** Returns the first value of a query parameter, unless it is absent or empty. */
     public Optional<String> parameter(String name) {
         List<String> values = query.getOrDefault(name, List.of());
         return values.isEmpty() || values.getFirst().isEmpty()
@@ -42,8 +41,9 @@ public record ApiRequest(
     }
 
     /**
- * Returns true if a boolean query parameter is set, as in {@code ?watch=true}, {@code ?watch=1} or {@code ?watch}.
- */
+     * Returns true if a boolean query parameter is set, as in {@code ?watch=true}, {@code ?watch=1}
+     * or {@code ?watch}.
+     */
     public boolean flag(String name) {
         return isTrue(query.getOrDefault(name, List.of()));
     }
@@ -59,16 +59,12 @@ public record ApiRequest(
         };
     }
 
-    /**
- * Returns a copy with another caller, for impersonation.
- */
+    /** Returns a copy with another caller, for impersonation. */
     public ApiRequest withCaller(UserIdentity newCaller) {
         return new ApiRequest(method, path, query, accept, contentType, userAgent, body, newCaller);
     }
 
-    /**
- * Returns a copy in which a query parameter has the given value.
- */
+    /** Returns a copy in which a query parameter has the given value. */
     public ApiRequest withParameter(String name, String value) {
         Map<String, List<String>> changed = new HashMap<>(query);
         changed.put(name, List.of(value));

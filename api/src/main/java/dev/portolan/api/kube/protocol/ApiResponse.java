@@ -10,12 +10,11 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A response of the Kubernetes API, independent of the transport: a buffered body, a chunked list or a watch stream.
+ * A response of the Kubernetes API, independent of the transport: a buffered body, a chunked list
+ * or a watch stream.
  */
 public sealed interface ApiResponse {
-    /**
- * A response whose entire body is in memory.
- */
+    /** A response whose entire body is in memory. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared; the array avoids a copy.
     record Buffered(int code, List<Header> headers, byte[] body) implements ApiResponse {
         public Buffered {
@@ -29,8 +28,9 @@ public sealed interface ApiResponse {
         }
 
         /**
- * Returns a copy with {@code Warning: 299} headers, which kubectl prints. Their number and length are limited.
- */
+         * Returns a copy with {@code Warning: 299} headers, which kubectl prints. Their number and
+         * length are limited.
+         */
         public Buffered withWarnings(List<String> warnings) {
             Buffered response = this;
             for (String warning : warnings.stream().limit(Header.MAX_WARNINGS).toList()) {
@@ -40,23 +40,17 @@ public sealed interface ApiResponse {
         }
     }
 
-    /**
- * A 200 response that is too large to buffer. Each chunk is encoded on demand.
- */
+    /** A 200 response that is too large to buffer. Each chunk is encoded on demand. */
     record Chunked(List<Header> headers, Iterator<byte[]> chunks) implements ApiResponse {
         public Chunked {
             headers = List.copyOf(headers);
         }
     }
 
-    /**
- * A stream of watch events that lasts until either side closes it.
- */
+    /** A stream of watch events that lasts until either side closes it. */
     record Stream(String contentType, WatchEventSource source) implements ApiResponse {}
 
-    /**
- * An HTTP response header.
- */
+    /** An HTTP response header. */
     record Header(String name, String value) {
         private static final int MAX_WARNINGS = 32;
         private static final int MAX_WARNING_LENGTH = 1024;
@@ -83,11 +77,13 @@ public sealed interface ApiResponse {
     }
 
     /**
- * Returns a 200 response from one or more chunks of JSON. A single chunk is sent as a buffered response.
- */
+     * Returns a 200 response from one or more chunks of JSON. A single chunk is sent as a buffered
+     * response.
+     */
     static ApiResponse json(Iterator<byte[]> chunks, boolean isSingleChunk, List<String> warnings) {
         Buffered buffered =
-                bytes(200, JSON, isSingleChunk ? chunks.next() : new byte[0]).withWarnings(warnings);
+                bytes(200, JSON, isSingleChunk ? chunks.next() : new byte[0])
+                        .withWarnings(warnings);
         return isSingleChunk ? buffered : new Chunked(buffered.headers(), chunks);
     }
 

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A Kubernetes {@code Status} that reports a failed request. The message and the list of causes are limited in length.
+ * A Kubernetes {@code Status} that reports a failed request. The message and the list of causes are
+ * limited in length.
+ *
  * @param code the HTTP status code
  * @param reason a machine-readable reason, such as {@code NotFound}
  * @param message a human-readable description
@@ -21,8 +23,9 @@ public record FailureStatus(
         List<StatusCause> causes,
         OptionalInt retryAfterSeconds) {
     /**
- * The object that the failure concerns. As in Kubernetes, {@code kind} holds the plural resource name, except in validation errors.
- */
+     * The object that the failure concerns. As in Kubernetes, {@code kind} holds the plural
+     * resource name, except in validation errors.
+     */
     public record Subject(String group, String kind, String name) {
         public static final Subject NONE = new Subject("", "", "");
     }
@@ -36,8 +39,9 @@ public record FailureStatus(
     }
 
     /**
- * Shortens a text by removing its middle, because messages quote the input first and explain last.
- */
+     * Shortens a text by removing its middle, because messages quote the input first and explain
+     * last.
+     */
     public static String abbreviate(String text, int maxLength) {
         int half = (maxLength - 3) / 2;
         return text.length() <= maxLength
@@ -87,9 +91,7 @@ public record FailureStatus(
         return status;
     }
 
-    /**
- * Returns the HTTP response, with a {@code Retry-After} header if a delay is set.
- */
+    /** Returns the HTTP response, with a {@code Retry-After} header if a delay is set. */
     public ApiResponse.Buffered toResponse() {
         ApiResponse.Buffered response = ApiResponse.json(code, toJson());
         return retryAfterSeconds.isPresent()

@@ -6,9 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A parsed URL path of the Kubernetes API.
- */
+/** A parsed URL path of the Kubernetes API. */
 public sealed interface RequestPath {
     /** {@code /api}: the versions of the core group. */
     record CoreVersions() implements RequestPath {}
@@ -23,10 +21,12 @@ public sealed interface RequestPath {
     record Resources(String group, String version) implements RequestPath {}
 
     /**
- * The path of a collection (empty {@code name}), an object or a subresource.
- * @param namespace {@link Namespace#NONE} for cluster-scoped objects and for lists across all namespaces
- * @param legacyWatch true for the deprecated form {@code /api/v1/watch/...}
- */
+     * The path of a collection (empty {@code name}), an object or a subresource.
+     *
+     * @param namespace {@link Namespace#NONE} for cluster-scoped objects and for lists across all
+     *     namespaces
+     * @param legacyWatch true for the deprecated form {@code /api/v1/watch/...}
+     */
     record Resource(
             String group,
             String version,
@@ -42,8 +42,9 @@ public sealed interface RequestPath {
     }
 
     /**
- * Parses a path. Returns empty unless it is a well-formed path under {@code /api} or {@code /apis}.
- */
+     * Parses a path. Returns empty unless it is a well-formed path under {@code /api} or {@code
+     * /apis}.
+     */
     static Optional<RequestPath> parse(String path) {
         List<String> segments =
                 Arrays.stream(path.split("/")).filter(segment -> !segment.isEmpty()).toList();
@@ -55,7 +56,9 @@ public sealed interface RequestPath {
                     switch (segments.size()) {
                         case 1 -> Optional.of(new CoreVersions());
                         case 2 -> Optional.of(new Resources("", segments.get(1)));
-                        default -> parseResource("", segments.get(1), segments.subList(2, segments.size()));
+                        default ->
+                                parseResource(
+                                        "", segments.get(1), segments.subList(2, segments.size()));
                     };
             case "apis" ->
                     switch (segments.size()) {
@@ -64,7 +67,9 @@ public sealed interface RequestPath {
                         case 3 -> Optional.of(new Resources(segments.get(1), segments.get(2)));
                         default ->
                                 parseResource(
-                                        segments.get(1), segments.get(2), segments.subList(3, segments.size()));
+                                        segments.get(1),
+                                        segments.get(2),
+                                        segments.subList(3, segments.size()));
                     };
             default -> Optional.empty();
         };
@@ -96,8 +101,9 @@ public sealed interface RequestPath {
     }
 
     /**
- * Returns true for {@code /api/v1/namespaces/NAME/status} and {@code .../finalize}, which look like collections but are subresources of the Namespace.
- */
+     * Returns true for {@code /api/v1/namespaces/NAME/status} and {@code .../finalize}, which look
+     * like collections but are subresources of the Namespace.
+     */
     private static boolean isNamespaceSubresource(String group, List<String> segments) {
         return group.isEmpty()
                 && segments.size() == 3

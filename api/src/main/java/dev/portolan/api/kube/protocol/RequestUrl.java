@@ -18,9 +18,10 @@ public record RequestUrl(String path, Map<String, List<String>> query) {
     }
 
     /**
- * Decodes the raw path and query, either of which may be null.
- * @throws ApiException 400 for a malformed escape or a fragment
- */
+     * Decodes the raw path and query, either of which may be null.
+     *
+     * @throws ApiException 400 for a malformed escape or a fragment
+     */
     public static RequestUrl parse(@Nullable String path, @Nullable String query) {
         String url =
                 Objects.requireNonNullElse(path, "/") + "?" + Objects.requireNonNullElse(query, "");

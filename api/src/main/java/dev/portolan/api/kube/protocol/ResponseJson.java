@@ -8,22 +8,19 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
-/**
- * Builders for the JSON trees of responses. Stored objects are rendered as shallow copies.
- */
+/** Builders for the JSON trees of responses. Stored objects are rendered as shallow copies. */
 public final class ResponseJson {
     private ResponseJson() {}
 
     /**
- * Returns the object with its resourceVersion. Only the root and {@code metadata} are copied; do not modify deeper nodes.
- */
+     * Returns the object with its resourceVersion. Only the root and {@code metadata} are copied;
+     * do not modify deeper nodes.
+     */
     public static ObjectNode render(StoredObject object) {
         return renderAt(object, object.revision());
     }
 
-    /**
- * Like {@link #render}, but with the given resourceVersion, such as that of a deletion.
- */
+    /** Like {@link #render}, but with the given resourceVersion, such as that of a deletion. */
     public static ObjectNode renderAt(StoredObject object, Revision revision) {
         ObjectNode root = newObject();
         root.setAll((ObjectNode) object.content().node());
@@ -43,9 +40,7 @@ public final class ResponseJson {
         return Json.mapper().createObjectNode();
     }
 
-    /**
- * Returns a new object with {@code kind}, {@code apiVersion} and empty {@code metadata}.
- */
+    /** Returns a new object with {@code kind}, {@code apiVersion} and empty {@code metadata}. */
     public static ObjectNode newTypedObject(String apiVersion, String kind) {
         ObjectNode root = newObject();
         root.put("kind", kind);
@@ -54,9 +49,7 @@ public final class ResponseJson {
         return root;
     }
 
-    /**
- * Serializes a tree as UTF-8 JSON.
- */
+    /** Serializes a tree as UTF-8 JSON. */
     public static byte[] toBytes(JsonNode node) {
         try {
             return Json.mapper().writeValueAsBytes(node);

@@ -2,6 +2,7 @@ package dev.portolan.api.kube.protocol;
 
 /**
  * One field error in the {@code details.causes} of a Kubernetes Status. Long texts are abbreviated.
+ *
  * @param reason the error type, such as {@code FieldValueInvalid} or {@code FieldValueRequired}
  * @param field the field path, such as {@code spec.replicas.mode}
  * @param message an explanation for the author of the manifest

@@ -1,5 +1,6 @@
 /**
- * The HTTP-level types of the Kubernetes API: requests, responses, paths, media types and Status errors.
+ * The HTTP-level types of the Kubernetes API: requests, responses, paths, media types and Status
+ * errors.
  */
 @NullMarked
 package dev.portolan.api.kube.protocol;

@@ -1,7 +1,7 @@
 package dev.portolan.api.kube.query;
 
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
@@ -11,6 +11,7 @@ import java.util.Base64;
 
 /**
  * The {@code continue} token of a paginated list, opaque to clients.
+ *
  * @param revision the revision at which all pages are read
  * @param namespace the namespace of the last object sent
  * @param name the name of the last object sent
@@ -23,9 +24,10 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
     }
 
     /**
- * Decodes a token.
- * @throws ApiException 400 if it is malformed
- */
+     * Decodes a token.
+     *
+     * @throws ApiException 400 if it is malformed
+     */
     public static ContinueToken parse(String text) {
         try {
             String[] parts =
@@ -41,9 +43,7 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
         throw invalidToken();
     }
 
-/**
- * Returns true if the key belongs to a later page.
- */
+    /** Returns true if the key belongs to a later page. */
     public boolean isBefore(ResourceKey key) {
         int byNamespace = namespace.compareTo(key.namespace());
         return byNamespace < 0 || (byNamespace == 0 && name.compareTo(key.name()) < 0);
@@ -51,7 +51,8 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
 
     @Override
     public String toString() {
-        String plain = String.join("/", FORMAT_VERSION, revision.toString(), namespace.name(), name);
+        String plain =
+                String.join("/", FORMAT_VERSION, revision.toString(), namespace.name(), name);
         return Base64.getUrlEncoder()
                 .withoutPadding()
                 .encodeToString(plain.getBytes(StandardCharsets.UTF_8));

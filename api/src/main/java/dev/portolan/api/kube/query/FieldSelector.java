@@ -2,8 +2,8 @@ package dev.portolan.api.kube.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
@@ -13,17 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * A Kubernetes field selector. An object matches if it satisfies all terms.
- */
+/** A Kubernetes field selector. An object matches if it satisfies all terms. */
 public record FieldSelector(List<Term> terms) {
     public static final FieldSelector EVERYTHING = new FieldSelector(List.of());
 
     private static final Set<String> COMMON_FIELDS = Set.of("metadata.name", "metadata.namespace");
 
-    /**
- * Additional selectable fields of particular resources, as in Kubernetes.
- */
+    /** Additional selectable fields of particular resources, as in Kubernetes. */
     private static final Map<ResourceType, Set<String>> FIELDS_BY_TYPE =
             Map.of(
                     ResourceType.EVENTS,
@@ -60,8 +56,9 @@ public record FieldSelector(List<Term> terms) {
                     Set.of("status.replicas"));
 
     /**
- * A term {@code path=value} or {@code path!=value}. A missing field compares as the empty string.
- */
+     * A term {@code path=value} or {@code path!=value}. A missing field compares as the empty
+     * string.
+     */
     public record Term(List<String> path, boolean equal, String value) {
         public Term {
             path = List.copyOf(path);
@@ -82,9 +79,10 @@ public record FieldSelector(List<Term> terms) {
     }
 
     /**
- * Parses a {@code fieldSelector} parameter.
- * @throws ApiException 400 if it is malformed or uses a field that the type does not support
- */
+     * Parses a {@code fieldSelector} parameter.
+     *
+     * @throws ApiException 400 if it is malformed or uses a field that the type does not support
+     */
     public static FieldSelector parse(String text, ResourceType type) {
         List<Term> terms = new ArrayList<>();
         for (String part : ListSelector.requireWithinTermLimit(List.of(text.split(",")))) {
@@ -95,9 +93,7 @@ public record FieldSelector(List<Term> terms) {
         return new FieldSelector(terms);
     }
 
-    /**
- * Returns the value of a {@code metadata.name=...} term, if there is one.
- */
+    /** Returns the value of a {@code metadata.name=...} term, if there is one. */
     public Optional<String> requiredName() {
         return terms.stream()
                 .filter(term -> term.equal() && term.path().equals(List.of("metadata", "name")))
@@ -121,8 +117,10 @@ public record FieldSelector(List<Term> terms) {
                     "invalid field selector \"" + part + "\": write field=value or field!=value");
         }
         String field = pair[0].trim();
-        if (!COMMON_FIELDS.contains(field) && !FIELDS_BY_TYPE.getOrDefault(type, Set.of()).contains(field)) {
-            throw ApiErrors.badRequest("field label not supported: " + field + " (of " + type + ")");
+        if (!COMMON_FIELDS.contains(field)
+                && !FIELDS_BY_TYPE.getOrDefault(type, Set.of()).contains(field)) {
+            throw ApiErrors.badRequest(
+                    "field label not supported: " + field + " (of " + type + ")");
         }
         return new Term(
                 List.of(field.split("\\.")),

@@ -1,7 +1,7 @@
 package dev.portolan.api.kube.query;
 
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.policy.LabelSelector.Operator;
 import dev.portolan.model.policy.LabelSelector.Requirement;
@@ -14,7 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A parser for the label selector syntax of {@code kubectl -l}, such as {@code app=web,tier in (a, b),!canary}.
+ * A parser for the label selector syntax of {@code kubectl -l}, such as {@code app=web,tier in (a,
+ * b),!canary}.
  */
 public final class LabelSelectorParser {
     private static final String KEY = "([A-Za-z0-9][A-Za-z0-9_./-]*)";
@@ -26,9 +27,10 @@ public final class LabelSelectorParser {
     private LabelSelectorParser() {}
 
     /**
- * Parses a selector.
- * @throws ApiException 400, naming the malformed term
- */
+     * Parses a selector.
+     *
+     * @throws ApiException 400, naming the malformed term
+     */
     public static LabelSelector parse(String text) {
         List<Requirement> requirements = new ArrayList<>();
         for (String term : ListSelector.requireWithinTermLimit(splitOutsideSets(text))) {

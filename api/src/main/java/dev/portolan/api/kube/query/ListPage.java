@@ -1,8 +1,8 @@
 package dev.portolan.api.kube.query;
 
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
@@ -14,8 +14,10 @@ import java.util.OptionalLong;
 
 /**
  * One page of a list response.
+ *
  * @param next the token for the next page; empty on the last page
- * @param remaining the number of objects after this page; empty on the last page and if a selector is used
+ * @param remaining the number of objects after this page; empty on the last page and if a selector
+ *     is used
  */
 public record ListPage(
         Revision revision,
@@ -27,13 +29,17 @@ public record ListPage(
     }
 
     /**
- * Selects one page of matching objects.
- * @param collection the whole collection at one revision, sorted by key
- * @param after the token from the previous page
- * @param limit the maximum number of objects; 0 for no limit
- */
+     * Selects one page of matching objects.
+     *
+     * @param collection the whole collection at one revision, sorted by key
+     * @param after the token from the previous page
+     * @param limit the maximum number of objects; 0 for no limit
+     */
     public static ListPage select(
-            ResourceList collection, ListSelector selector, Optional<ContinueToken> after, int limit) {
+            ResourceList collection,
+            ListSelector selector,
+            Optional<ContinueToken> after,
+            int limit) {
         List<StoredObject> items = new ArrayList<>();
         List<StoredObject> candidates = collection.items();
         for (int i = 0; i < candidates.size(); i++) {
@@ -52,7 +58,8 @@ public record ListPage(
                 return new ListPage(
                         collection.revision(),
                         items,
-                        Optional.of(ContinueToken.after(items.getLast().key(), collection.revision())),
+                        Optional.of(
+                                ContinueToken.after(items.getLast().key(), collection.revision())),
                         remaining);
             }
             items.add(object);
@@ -61,9 +68,10 @@ public record ListPage(
     }
 
     /**
- * Returns the {@code limit} parameter, or 0 for no limit.
- * @throws ApiException 400 if it is not an integer
- */
+     * Returns the {@code limit} parameter, or 0 for no limit.
+     *
+     * @throws ApiException 400 if it is not an integer
+     */
     public static int parseLimit(ApiRequest request) {
         String text = request.parameter("limit").orElse("0");
         try {

@@ -1,17 +1,15 @@
 package dev.portolan.api.kube.query;
 
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 
-/**
- * The label selector and field selector of a list, watch or deletecollection request.
- */
+/** The label selector and field selector of a list, watch or deletecollection request. */
 public record ListSelector(LabelSelector labels, FieldSelector fields) {
     private static final int MAX_TERMS = 100;
 
@@ -19,9 +17,10 @@ public record ListSelector(LabelSelector labels, FieldSelector fields) {
             new ListSelector(LabelSelector.EVERYTHING, FieldSelector.EVERYTHING);
 
     /**
- * Parses the selectors of a request.
- * @throws ApiException 400 if one is malformed
- */
+     * Parses the selectors of a request.
+     *
+     * @throws ApiException 400 if one is malformed
+     */
     public static ListSelector of(ApiRequest request, ResourceType type) {
         return new ListSelector(
                 request.parameter("labelSelector")
@@ -32,9 +31,7 @@ public record ListSelector(LabelSelector labels, FieldSelector fields) {
                         .orElse(FieldSelector.EVERYTHING));
     }
 
-    /**
- * Returns the terms unchanged, or rejects the request with 400 if there are too many.
- */
+    /** Returns the terms unchanged, or rejects the request with 400 if there are too many. */
     static List<String> requireWithinTermLimit(List<String> terms) {
         if (terms.size() > MAX_TERMS) {
             throw ApiErrors.badRequest(

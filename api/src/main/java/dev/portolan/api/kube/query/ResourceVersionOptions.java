@@ -1,31 +1,31 @@
 package dev.portolan.api.kube.query;
 
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.Revision;
 
 import java.util.Optional;
 
 /**
- * The interpretation of the {@code resourceVersion} and {@code resourceVersionMatch} parameters of a read.
+ * The interpretation of the {@code resourceVersion} and {@code resourceVersionMatch} parameters of
+ * a read.
  */
 public final class ResourceVersionOptions {
     private ResourceVersionOptions() {}
 
     /**
- * Returns the consistency of a get or list: linearizable by default, local for resourceVersion 0, and otherwise not older than the given version.
- */
+     * Returns the consistency of a get or list: linearizable by default, local for resourceVersion
+     * 0, and otherwise not older than the given version.
+     */
     public static ReadConsistency consistency(ApiRequest request) {
         return request.parameter("resourceVersion")
                 .map(ResourceVersionOptions::consistency)
                 .orElse(ReadConsistency.LINEARIZABLE);
     }
 
-    /**
- * Returns the revision that a list requests with {@code resourceVersionMatch=Exact}.
- */
+    /** Returns the revision that a list requests with {@code resourceVersionMatch=Exact}. */
     public static Optional<Revision> exactRevision(ApiRequest request) {
         String match = request.parameter("resourceVersionMatch").orElse("");
         return switch (match) {
@@ -48,9 +48,10 @@ public final class ResourceVersionOptions {
     }
 
     /**
- * Parses a resourceVersion.
- * @throws ApiException 400 if it is not a non-negative integer
- */
+     * Parses a resourceVersion.
+     *
+     * @throws ApiException 400 if it is not a non-negative integer
+     */
     public static Revision parse(String text) {
         try {
             return Revision.parse(text);

@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.StatusCause;
-import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.RequestPath;
+import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.kube.verb.RequestBodyParser;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
@@ -25,8 +25,10 @@ import java.util.Optional;
 
 /**
  * The handler for the {@code v1} review resources, which are evaluated and never stored.
- * 
- * <p>{@code kubectl auth} uses SelfSubjectAccessReview, SelfSubjectRulesReview and SelfSubjectReview. Programs check their users' permissions with SubjectAccessReview and LocalSubjectAccessReview.
+ *
+ * <p>{@code kubectl auth} uses SelfSubjectAccessReview, SelfSubjectRulesReview and
+ * SelfSubjectReview. Programs check their users' permissions with SubjectAccessReview and
+ * LocalSubjectAccessReview.
  */
 public final class AccessReviewHandler {
     private static final String AUTHORIZATION_GROUP = "authorization.k8s.io";
@@ -39,9 +41,11 @@ public final class AccessReviewHandler {
     }
 
     /**
- * Evaluates a review, or returns empty if the path names another resource.
- * @throws ApiException if the method is not POST, the body is malformed, or the caller may not review other users
- */
+     * Evaluates a review, or returns empty if the path names another resource.
+     *
+     * @throws ApiException if the method is not POST, the body is malformed, or the caller may not
+     *     review other users
+     */
     public Optional<ApiResponse> handle(RequestPath.Resource path, ApiRequest request) {
         if (!path.version().equals("v1")) {
             return Optional.empty();
@@ -80,7 +84,8 @@ public final class AccessReviewHandler {
         List<String> groups = new ArrayList<>();
         review.path("spec").path("groups").forEach(group -> groups.add(group.asText()));
         String user = review.path("spec").path("user").asText();
-        return reviewAccess(review, new UserIdentity(user.isBlank() ? "system:anonymous" : user, groups));
+        return reviewAccess(
+                review, new UserIdentity(user.isBlank() ? "system:anonymous" : user, groups));
     }
 
     private ApiResponse reviewAccess(ObjectNode review, UserIdentity subject) {
@@ -94,7 +99,8 @@ public final class AccessReviewHandler {
     private static AccessRequest parseAttributes(JsonNode spec) {
         JsonNode path = spec.path("nonResourceAttributes");
         if (!path.isMissingNode() && !path.isNull()) {
-            return new AccessRequest.NonResource(path.path("verb").asText(), path.path("path").asText());
+            return new AccessRequest.NonResource(
+                    path.path("verb").asText(), path.path("path").asText());
         }
         JsonNode attributes = spec.path("resourceAttributes");
         String subresource = attributes.path("subresource").asText();

@@ -12,12 +12,11 @@ import java.util.NoSuchElementException;
 import java.util.function.Function;
 
 /**
- * An iterator that encodes a list response as JSON chunk by chunk, so that a large list is never buffered whole.
+ * An iterator that encodes a list response as JSON chunk by chunk, so that a large list is never
+ * buffered whole.
  */
 final class ListEncoder implements Iterator<byte[]> {
-    /**
- * A chunk ends with the item that brings its estimated size to this limit.
- */
+    /** A chunk ends with the item that brings its estimated size to this limit. */
     private static final int CHUNK_BYTES = 256 * 1024;
 
     private final ObjectNode emptyList;
@@ -27,9 +26,10 @@ final class ListEncoder implements Iterator<byte[]> {
     private boolean finished;
 
     /**
- * Creates the encoder.
- * @param emptyList the list document, whose last field is the empty array for the items
- */
+     * Creates the encoder.
+     *
+     * @param emptyList the list document, whose last field is the empty array for the items
+     */
     ListEncoder(
             ObjectNode emptyList,
             List<StoredObject> items,

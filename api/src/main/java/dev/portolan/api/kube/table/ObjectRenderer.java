@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.kube.query.ListPage;
-import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.api.schema.ServedKind;
+import dev.portolan.api.schema.column.PrinterColumn;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
@@ -19,15 +19,15 @@ import java.util.List;
 
 /**
  * A renderer of objects of one kind in the format that a request negotiated.
+ *
  * @param includeObject the part of the object to embed in each table row
  * @param now the reference time for age columns
  */
-public record ObjectRenderer(ServedKind kind, ResponseFormat format, IncludeObject includeObject, Instant now) {
+public record ObjectRenderer(
+        ServedKind kind, ResponseFormat format, IncludeObject includeObject, Instant now) {
     private static final String META_API_VERSION = "meta.k8s.io/v1";
 
-    /**
- * The values of the {@code includeObject} parameter of a Table request.
- */
+    /** The values of the {@code includeObject} parameter of a Table request. */
     public enum IncludeObject {
         NONE,
         METADATA,
@@ -35,9 +35,10 @@ public record ObjectRenderer(ServedKind kind, ResponseFormat format, IncludeObje
     }
 
     /**
- * Creates the renderer for a request.
- * @throws ApiException 406 if the client accepts no supported format
- */
+     * Creates the renderer for a request.
+     *
+     * @throws ApiException 406 if the client accepts no supported format
+     */
     public static ObjectRenderer of(ServedKind kind, ApiRequest request, Instant now) {
         IncludeObject includeObject =
                 switch (request.parameter("includeObject").orElse("")) {
@@ -53,10 +54,12 @@ public record ObjectRenderer(ServedKind kind, ResponseFormat format, IncludeObje
     }
 
     /**
- * Renders an object for a watch event.
- * @param revision the revision of the event
- * @param withColumns true to include a table's column definitions, which only the first event of a watch needs
- */
+     * Renders an object for a watch event.
+     *
+     * @param revision the revision of the event
+     * @param withColumns true to include a table's column definitions, which only the first event
+     *     of a watch needs
+     */
     public ObjectNode renderAt(StoredObject object, Revision revision, boolean withColumns) {
         ObjectNode fullObject = renderFullObject(object, revision);
         return switch (format) {
@@ -72,14 +75,15 @@ public record ObjectRenderer(ServedKind kind, ResponseFormat format, IncludeObje
         };
     }
 
-    /**
- * Renders one page of a list. A large page becomes a chunked response.
- */
+    /** Renders one page of a list. A large page becomes a chunked response. */
     public ApiResponse renderList(ListPage page, List<String> warnings) {
         ObjectNode list =
                 switch (format) {
-                    case OBJECT -> ResponseJson.newTypedObject(kind.apiVersion(), kind.names().listKind());
-                    case METADATA -> ResponseJson.newTypedObject(META_API_VERSION, "PartialObjectMetadataList");
+                    case OBJECT ->
+                            ResponseJson.newTypedObject(kind.apiVersion(), kind.names().listKind());
+                    case METADATA ->
+                            ResponseJson.newTypedObject(
+                                    META_API_VERSION, "PartialObjectMetadataList");
                     case TABLE -> ResponseJson.newTypedObject(META_API_VERSION, "Table");
                 };
         ObjectNode metadata = (ObjectNode) list.get("metadata");

@@ -5,7 +5,8 @@ import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
 
 /**
- * The representation that a client requests in its {@code Accept} header: full objects, a Table, or PartialObjectMetadata.
+ * The representation that a client requests in its {@code Accept} header: full objects, a Table, or
+ * PartialObjectMetadata.
  */
 public enum ResponseFormat {
     OBJECT,
@@ -13,9 +14,10 @@ public enum ResponseFormat {
     METADATA;
 
     /**
- * Returns the first supported format that the request accepts.
- * @throws ApiException 406 if there is none
- */
+     * Returns the first supported format that the request accepts.
+     *
+     * @throws ApiException 406 if there is none
+     */
     public static ResponseFormat negotiate(ApiRequest request) {
         return switch (AcceptHeader.parse(request.accept())
                 .negotiateJson("Table", "PartialObjectMetadata", "PartialObjectMetadataList")

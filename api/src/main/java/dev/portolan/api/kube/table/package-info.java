@@ -1,5 +1,6 @@
 /**
- * Rendering of objects and lists in the format that the client negotiated: full objects, a Table, or PartialObjectMetadata.
+ * Rendering of objects and lists in the format that the client negotiated: full objects, a Table,
+ * or PartialObjectMetadata.
  */
 @NullMarked
 package dev.portolan.api.kube.table;

@@ -6,10 +6,10 @@ import dev.portolan.api.access.ObjectWrite;
 import dev.portolan.api.access.WriteAuthorizer;
 import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.flow.RequestCost;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.StatusCause;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.schema.SchemaDefaults;
 import dev.portolan.api.schema.SchemaValidator;
 import dev.portolan.api.schema.ServedKind;
@@ -21,29 +21,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The stages that an object passes before it is stored: pruning of unknown fields, defaulting, metadata and schema validation, admission checks, and authorization of its content. Validation and admission each report their errors together.
+ * The stages that an object passes before it is stored: pruning of unknown fields, defaulting,
+ * metadata and schema validation, admission checks, and authorization of its content. Validation
+ * and admission each report their errors together.
  */
 final class AdmissionPipeline {
     private final List<AdmissionCheck> admissionChecks;
     private final AdmissionCheck.ObjectLister objectLister;
     private final WriteAuthorizer authorizer;
 
-    AdmissionPipeline(List<AdmissionCheck> admissionChecks, AdmissionCheck.ObjectLister objectLister, WriteAuthorizer authorizer) {
+    AdmissionPipeline(
+            List<AdmissionCheck> admissionChecks,
+            AdmissionCheck.ObjectLister objectLister,
+            WriteAuthorizer authorizer) {
         this.admissionChecks = List.copyOf(admissionChecks);
         this.objectLister = objectLister;
         this.authorizer = authorizer;
     }
 
     /**
- * A submitted object without its unknown fields.
- * @param warnings one message per unknown field if {@code fieldValidation} is {@code Warn}
- */
+     * A submitted object without its unknown fields.
+     *
+     * @param warnings one message per unknown field if {@code fieldValidation} is {@code Warn}
+     */
     record Decoded(ObjectNode object, List<String> warnings) {}
 
     /**
- * Prunes the fields that the schema does not declare. Takes ownership of {@code object}.
- * @throws ApiException 400 for an unknown field if {@code fieldValidation} is {@code Strict}
- */
+     * Prunes the fields that the schema does not declare. Takes ownership of {@code object}.
+     *
+     * @throws ApiException 400 for an unknown field if {@code fieldValidation} is {@code Strict}
+     */
     Decoded decode(ServedKind kind, ObjectNode object, ApiRequest request) {
         ObjectLimits.check(object);
         RequestCost.lockIfLargeObject(() -> Document.wrap(object).weight());
@@ -63,23 +70,32 @@ final class AdmissionPipeline {
                                             + mode
                                             + "\"");
                 };
-        return new Decoded(SchemaDefaults.prune(kind, Document.wrap(object)).mutableCopy(), warnings);
+        return new Decoded(
+                SchemaDefaults.prune(kind, Document.wrap(object)).mutableCopy(), warnings);
     }
 
     /**
- * Defaults, validates and authorizes the object to be stored. Takes ownership of {@code object}.
- * @throws ApiException 422 with the validation errors, or 403 if the content needs permissions that the caller lacks
- */
+     * Defaults, validates and authorizes the object to be stored. Takes ownership of {@code
+     * object}.
+     *
+     * @throws ApiException 422 with the validation errors, or 403 if the content needs permissions
+     *     that the caller lacks
+     */
     AdmittedObject admit(
-            ResourceRequest resourceRequest, ObjectNode object, Optional<Document> old, List<String> earlierWarnings) {
+            ResourceRequest resourceRequest,
+            ObjectNode object,
+            Optional<Document> old,
+            List<String> earlierWarnings) {
         ServedKind kind = resourceRequest.kind();
-        List<StatusCause> causes = new ArrayList<>(MetadataValidator.validate(kind, object.path("metadata")));
+        List<StatusCause> causes =
+                new ArrayList<>(MetadataValidator.validate(kind, object.path("metadata")));
         Document document = SchemaDefaults.apply(kind, Document.wrap(object));
         SchemaValidator.validate(kind.schema(), document.node()).problems().stream()
                 .map(problem ->
                         new StatusCause(problem.cause().name(), problem.field(), problem.message()))
                 .filter(cause ->
-                        causes.stream().noneMatch(reported -> reported.field().equals(cause.field())))
+                        causes.stream()
+                                .noneMatch(reported -> reported.field().equals(cause.field())))
                 .forEach(causes::add);
         rejectIfInvalid(kind, document, causes);
 
@@ -93,12 +109,14 @@ final class AdmissionPipeline {
         rejectIfInvalid(kind, document, causes);
         Document authorized =
                 authorizer.authorize(
-                        new ObjectWrite(resourceRequest.request().caller(), kind.type(), document, old),
+                        new ObjectWrite(
+                                resourceRequest.request().caller(), kind.type(), document, old),
                         warnings::add);
         return new AdmittedObject(authorized, warnings);
     }
 
-    private static void rejectIfInvalid(ServedKind kind, Document document, List<StatusCause> causes) {
+    private static void rejectIfInvalid(
+            ServedKind kind, Document document, List<StatusCause> causes) {
         if (!causes.isEmpty()) {
             throw ApiErrors.invalid(kind.group(), kind.kind(), document.name(), causes);
         }

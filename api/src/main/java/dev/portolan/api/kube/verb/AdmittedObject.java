@@ -6,6 +6,7 @@ import java.util.List;
 
 /**
  * An object that has passed validation, admission and authorization, and may be stored.
+ *
  * @param warnings messages to return to the client in {@code Warning} headers
  */
 record AdmittedObject(Document content, List<String> warnings) {

@@ -3,11 +3,11 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.RbacAuthorizer;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.StatusCause;
-import dev.portolan.api.kube.protocol.FailureStatus;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.FailureStatus;
+import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.api.patch.ApplyResult;
 import dev.portolan.api.patch.FieldManager;
@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The handler for server-side apply. It creates the object or merges the applied configuration into it, and retries after concurrent writes.
+ * The handler for server-side apply. It creates the object or merges the applied configuration into
+ * it, and retries after concurrent writes.
  */
 final class ApplyHandler {
     private final OptimisticStore store;
@@ -48,9 +49,11 @@ final class ApplyHandler {
     }
 
     /**
- * Applies the request body.
- * @throws ApiException if the request is rejected; a 409 lists the fields that conflict with other managers
- */
+     * Applies the request body.
+     *
+     * @throws ApiException if the request is rejected; a 409 lists the fields that conflict with
+     *     other managers
+     */
     ApiResponse.Buffered apply(ResourceRequest resourceRequest) {
         if (resourceRequest.request().parameter("fieldManager").isEmpty()) {
             throw ApiErrors.invalid(
@@ -62,10 +65,13 @@ final class ApplyHandler {
         ObjectNode body = RequestBodyParser.parseYamlObject(resourceRequest.request().body());
         MetadataRules.reconcileWithPath(resourceRequest, resourceRequest.name(), body);
         requireNoManagedFields(body);
-        AdmissionPipeline.Decoded decoded = pipeline.decode(resourceRequest.kind(), body, resourceRequest.request());
+        AdmissionPipeline.Decoded decoded =
+                pipeline.decode(resourceRequest.kind(), body, resourceRequest.request());
         ObjectNode config = decoded.object();
         List<String> warnings = decoded.warnings();
-        for (int attempt = resourceRequest.isDryRun() ? 1 : 0; attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
+        for (int attempt = resourceRequest.isDryRun() ? 1 : 0;
+                attempt < OptimisticStore.MAX_ATTEMPTS;
+                attempt++) {
             Optional<StoredObject> current = store.readForAttempt(resourceRequest.key(), attempt);
             Optional<ApiResponse.Buffered> response =
                     current.isPresent()
@@ -78,11 +84,13 @@ final class ApplyHandler {
         throw ApiErrors.staleResourceVersion(resourceRequest.key());
     }
 
-    private Optional<ApiResponse.Buffered> create(ResourceRequest resourceRequest, ObjectNode config, List<String> warnings) {
+    private Optional<ApiResponse.Buffered> create(
+            ResourceRequest resourceRequest, ObjectNode config, List<String> warnings) {
         if (!resourceRequest.subresource().isEmpty()) {
             throw ApiErrors.notFound(resourceRequest.key());
         }
-        rbacAuthorizer.require(resourceRequest.request().caller(), resourceRequest.accessRequest("create"));
+        rbacAuthorizer.require(
+                resourceRequest.request().caller(), resourceRequest.accessRequest("create"));
         Instant now = clock.instant();
         Document applied = mergeConfig(resourceRequest, Optional.empty(), config, now);
         ObjectNode body = applied.mutableCopy();
@@ -102,7 +110,10 @@ final class ApplyHandler {
     }
 
     private Optional<ApiResponse.Buffered> update(
-            ResourceRequest resourceRequest, StoredObject current, ObjectNode config, List<String> warnings) {
+            ResourceRequest resourceRequest,
+            StoredObject current,
+            ObjectNode config,
+            List<String> warnings) {
         String expectedVersion = config.path("metadata").path("resourceVersion").asText();
         if (!expectedVersion.isEmpty() && !expectedVersion.equals(current.revision().toString())) {
             throw ApiErrors.staleResourceVersion(resourceRequest.key());
@@ -110,33 +121,48 @@ final class ApplyHandler {
         Instant now = clock.instant();
         Document old = current.content();
         Document applied = mergeConfig(resourceRequest, Optional.of(old), config, now);
-        ObjectNode next = MetadataRules.prepareForUpdate(resourceRequest, resourceRequest.key(), old, applied.mutableCopy());
+        ObjectNode next =
+                MetadataRules.prepareForUpdate(
+                        resourceRequest, resourceRequest.key(), old, applied.mutableCopy());
         copyManagedFields(next, applied);
         KindNormalizer.normalize(resourceRequest.kind(), next);
-        AdmittedObject admitted = pipeline.admit(resourceRequest, next, Optional.of(old), List.of());
-        return updateHandler.persist(resourceRequest, current, admitted.content())
+        AdmittedObject admitted =
+                pipeline.admit(resourceRequest, next, Optional.of(old), List.of());
+        return updateHandler
+                .persist(resourceRequest, current, admitted.content())
                 .map(object -> respond(200, resourceRequest, object, warnings, admitted));
     }
 
     private ApiResponse.Buffered respond(
-            int code, ResourceRequest resourceRequest, StoredObject object, List<String> warnings, AdmittedObject admitted) {
+            int code,
+            ResourceRequest resourceRequest,
+            StoredObject object,
+            List<String> warnings,
+            AdmittedObject admitted) {
         List<String> allWarnings = new ArrayList<>(warnings);
         allWarnings.addAll(admitted.warnings());
         return ApiResponse.json(
                         code,
-                        ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant())
+                        ObjectRenderer.of(
+                                        resourceRequest.kind(),
+                                        resourceRequest.request(),
+                                        clock.instant())
                                 .render(object))
                 .withWarnings(allWarnings);
     }
 
     private static Document mergeConfig(
-            ResourceRequest resourceRequest, Optional<Document> live, ObjectNode config, Instant now) {
+            ResourceRequest resourceRequest,
+            Optional<Document> live,
+            ObjectNode config,
+            Instant now) {
         ApplyResult result =
                 ServerSideApply.apply(
                         resourceRequest.kind().schema(),
                         live,
                         Document.copyOf(config),
-                        new FieldManager(resourceRequest.fieldManager(), resourceRequest.subresource()),
+                        new FieldManager(
+                                resourceRequest.fieldManager(), resourceRequest.subresource()),
                         resourceRequest.request().flag("force"),
                         now);
         return switch (result) {
@@ -160,12 +186,14 @@ final class ApplyHandler {
                                         conflict.field(),
                                         conflict.message()))
                         .toList();
-        return new ApiException(new FailureStatus(409, "Conflict", conflicts.message()).withCauses(causes));
+        return new ApiException(
+                new FailureStatus(409, "Conflict", conflicts.message()).withCauses(causes));
     }
 
     /**
- * Copies the new managedFields, which a status apply would lose because it keeps the old metadata.
- */
+     * Copies the new managedFields, which a status apply would lose because it keeps the old
+     * metadata.
+     */
     private static void copyManagedFields(ObjectNode next, Document applied) {
         if (applied.has("metadata", "managedFields")) {
             next.withObject("/metadata")

@@ -2,9 +2,9 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -15,9 +15,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/**
- * The handler for {@code POST} to a collection, which creates an object.
- */
+/** The handler for {@code POST} to a collection, which creates an object. */
 final class CreateHandler {
     private static final String SUFFIX_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 5;
@@ -42,17 +40,16 @@ final class CreateHandler {
     }
 
     /**
- * Creates the object in the body. With {@code generateName}, a name collision is retried with a new suffix.
- */
+     * Creates the object in the body. With {@code generateName}, a name collision is retried with a
+     * new suffix.
+     */
     ApiResponse.Buffered create(ResourceRequest resourceRequest) {
         ObjectNode body = RequestBodyParser.parseObject(resourceRequest.request());
         MetadataRules.reconcileWithPath(resourceRequest, "", body);
         return create(resourceRequest, body);
     }
 
-    /**
- * Implements {@link VerbDispatcher#dryRunCreate}.
- */
+    /** Implements {@link VerbDispatcher#dryRunCreate}. */
     Document dryRunCreate(ResourceRequest resourceRequest, ObjectNode object) {
         MetadataRules.reconcileWithPath(resourceRequest, resourceRequest.name(), object);
         return admitNew(resourceRequest, object, clock.instant()).content();
@@ -82,30 +79,37 @@ final class CreateHandler {
         Instant now = clock.instant();
         AdmittedObject admitted = admitNew(resourceRequest, body, now);
         StoredObject created =
-                persist(resourceRequest, ManagedFieldsUpdater.recordUpdate(resourceRequest, Optional.empty(), admitted.content(), now));
-        return ApiResponse.json(201, ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), now).render(created))
+                persist(
+                        resourceRequest,
+                        ManagedFieldsUpdater.recordUpdate(
+                                resourceRequest, Optional.empty(), admitted.content(), now));
+        return ApiResponse.json(
+                        201,
+                        ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), now)
+                                .render(created))
                 .withWarnings(admitted.warnings());
     }
 
     /**
- * Initializes the metadata of a new object and runs admission. Takes ownership of {@code body}.
- */
+     * Initializes the metadata of a new object and runs admission. Takes ownership of {@code body}.
+     */
     AdmittedObject admitNew(ResourceRequest resourceRequest, ObjectNode body, Instant now) {
         if (body.path("metadata").hasNonNull("resourceVersion")
                 && !body.path("metadata").path("resourceVersion").asText().isEmpty()) {
-            throw ApiErrors.badRequest("resourceVersion should not be set on objects to be created");
+            throw ApiErrors.badRequest(
+                    "resourceVersion should not be set on objects to be created");
         }
         namespaceCheck.requireActive(resourceRequest);
-        AdmissionPipeline.Decoded decoded = pipeline.decode(resourceRequest.kind(), body, resourceRequest.request());
+        AdmissionPipeline.Decoded decoded =
+                pipeline.decode(resourceRequest.kind(), body, resourceRequest.request());
         ObjectNode object = decoded.object();
-        MetadataRules.prepareForCreate(resourceRequest.kind(), object, UidGenerator.next(random), now);
+        MetadataRules.prepareForCreate(
+                resourceRequest.kind(), object, UidGenerator.next(random), now);
         KindNormalizer.normalize(resourceRequest.kind(), object);
         return pipeline.admit(resourceRequest, object, Optional.empty(), decoded.warnings());
     }
 
-    /**
- * Stores a new object. A dry run only checks its size and that the name is free.
- */
+    /** Stores a new object. A dry run only checks its size and that the name is free. */
     StoredObject persist(ResourceRequest resourceRequest, Document content) {
         ObjectLimits.check(content.node());
         ResourceKey key = resourceRequest.key(content.name());

@@ -3,9 +3,9 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.access.WriteAuthorizer;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.kube.query.ListPage;
 import dev.portolan.api.kube.table.ObjectRenderer;
@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The handler for {@code DELETE}. An object without finalizers is removed immediately; one with finalizers gets a deletionTimestamp. Deleting a namespace also deletes its contents.
+ * The handler for {@code DELETE}. An object without finalizers is removed immediately; one with
+ * finalizers gets a deletionTimestamp. Deleting a namespace also deletes its contents.
  */
 final class DeleteHandler {
     private static final Set<String> PROTECTED_NAMESPACES =
@@ -51,35 +52,33 @@ final class DeleteHandler {
         this.clock = clock;
     }
 
-    /**
- * The result of deleting one object.
- */
+    /** The result of deleting one object. */
     sealed interface Deletion {
         StoredObject object();
 
         record Removed(StoredObject object) implements Deletion {}
 
-        /**
- * The object remains until its finalizers, or a namespace's contents, are gone.
- */
+        /** The object remains until its finalizers, or a namespace's contents, are gone. */
         record Terminating(StoredObject object) implements Deletion {}
     }
 
     ApiResponse.Buffered delete(ResourceRequest resourceRequest) {
         DeleteOptions options = DeleteOptions.of(resourceRequest);
         return switch (delete(resourceRequest.key(), options, resourceRequest.request().caller())) {
-            case Deletion.Removed(StoredObject object) -> ApiResponse.json(200, successStatus(object));
+            case Deletion.Removed(StoredObject object) ->
+                    ApiResponse.json(200, successStatus(object));
             case Deletion.Terminating(StoredObject object) ->
                     ApiResponse.json(
                             200,
-                            ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant())
+                            ObjectRenderer.of(
+                                            resourceRequest.kind(),
+                                            resourceRequest.request(),
+                                            clock.instant())
                                     .render(object));
         };
     }
 
-    /**
- * Deletes the objects that match the request's selectors, one at a time.
- */
+    /** Deletes the objects that match the request's selectors, one at a time. */
     ApiResponse deleteCollection(ResourceRequest resourceRequest) {
         if (resourceRequest.kind().type().equals(ResourceType.NAMESPACES)) {
             // Kubernetes does not support deletecollection on namespaces either.
@@ -91,7 +90,8 @@ final class DeleteHandler {
         List<StoredObject> deleted = new ArrayList<>();
         for (StoredObject object : page.items()) {
             try {
-                deleted.add(delete(object.key(), options, resourceRequest.request().caller()).object());
+                deleted.add(
+                        delete(object.key(), options, resourceRequest.request().caller()).object());
             } catch (ApiException e) {
                 if (e.status().code() != 404) {
                     throw e;
@@ -105,10 +105,13 @@ final class DeleteHandler {
     }
 
     private Deletion delete(ResourceKey key, DeleteOptions options, UserIdentity caller) {
-        if (key.type().equals(ResourceType.NAMESPACES) && PROTECTED_NAMESPACES.contains(key.name())) {
+        if (key.type().equals(ResourceType.NAMESPACES)
+                && PROTECTED_NAMESPACES.contains(key.name())) {
             throw ApiErrors.forbidden(key, "this namespace may not be deleted");
         }
-        for (int attempt = options.dryRun() ? 1 : 0; attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
+        for (int attempt = options.dryRun() ? 1 : 0;
+                attempt < OptimisticStore.MAX_ATTEMPTS;
+                attempt++) {
             StoredObject current =
                     store.readForAttempt(key, attempt).orElseThrow(() -> ApiErrors.notFound(key));
             authorizer.authorizeDelete(caller, current);
@@ -133,9 +136,11 @@ final class DeleteHandler {
         if (finalizers.isEmpty() && !isNamespace) {
             return store.tryRemove(current).map(Deletion.Removed::new);
         }
-        Document markedContent = MetadataRules.markForDeletion(current.content(), finalizers, clock.instant());
+        Document markedContent =
+                MetadataRules.markForDeletion(current.content(), finalizers, clock.instant());
         Optional<StoredObject> marked =
-                store.tryReplace(current, isNamespace ? withTerminatingPhase(markedContent) : markedContent);
+                store.tryReplace(
+                        current, isNamespace ? withTerminatingPhase(markedContent) : markedContent);
         if (isNamespace && marked.isPresent()) {
             return Optional.of(namespaceDeleter.deleteWithContents(marked.get()));
         }

@@ -3,9 +3,9 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.model.resource.StoredObject;
 
@@ -13,14 +13,14 @@ import java.util.Optional;
 
 /**
  * The Kubernetes DeleteOptions of a request, from its body and query parameters.
+ *
  * @param uid the UID precondition, or empty
  * @param resourceVersion the resourceVersion precondition, or empty
  * @param dryRun true to check the request without deleting
  */
-record DeleteOptions(PropagationPolicy propagation, String uid, String resourceVersion, boolean dryRun) {
-    /**
- * The treatment of a deleted object's dependents. The constants are spelled as in the API.
- */
+record DeleteOptions(
+        PropagationPolicy propagation, String uid, String resourceVersion, boolean dryRun) {
+    /** The treatment of a deleted object's dependents. The constants are spelled as in the API. */
     enum PropagationPolicy {
         Background,
         Foreground,
@@ -28,12 +28,16 @@ record DeleteOptions(PropagationPolicy propagation, String uid, String resourceV
     }
 
     /**
- * Parses the options.
- * @throws ApiException 400 if the body or a parameter is malformed
- */
+     * Parses the options.
+     *
+     * @throws ApiException 400 if the body or a parameter is malformed
+     */
     static DeleteOptions of(ResourceRequest resourceRequest) {
         ApiRequest request = resourceRequest.request();
-        ObjectNode body = request.body().length == 0 ? ResponseJson.newObject() : RequestBodyParser.parseObject(request);
+        ObjectNode body =
+                request.body().length == 0
+                        ? ResponseJson.newObject()
+                        : RequestBodyParser.parseObject(request);
         String policy =
                 request.parameter("propagationPolicy")
                         .orElse(
@@ -48,8 +52,9 @@ record DeleteOptions(PropagationPolicy propagation, String uid, String resourceV
     }
 
     /**
- * Returns the finalizer that makes the garbage collector enforce the propagation policy, if one is needed.
- */
+     * Returns the finalizer that makes the garbage collector enforce the propagation policy, if one
+     * is needed.
+     */
     Optional<String> finalizer() {
         return switch (propagation) {
             case Background -> Optional.empty();
@@ -59,9 +64,10 @@ record DeleteOptions(PropagationPolicy propagation, String uid, String resourceV
     }
 
     /**
- * Checks the preconditions against an object.
- * @throws ApiException 409 if one fails
- */
+     * Checks the preconditions against an object.
+     *
+     * @throws ApiException 409 if one fails
+     */
     void checkPreconditions(StoredObject object) {
         String actual = object.content().uid();
         if (!uid.isEmpty() && !uid.equals(actual)) {

@@ -13,7 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The kind-specific changes that kube-apiserver makes when a Namespace, Secret, Lease or Event is written.
+ * The kind-specific changes that kube-apiserver makes when a Namespace, Secret, Lease or Event is
+ * written.
  */
 final class KindNormalizer {
     private static final Pattern TIME_PARTS =
@@ -21,9 +22,7 @@ final class KindNormalizer {
 
     private KindNormalizer() {}
 
-    /**
- * Normalizes an object in place.
- */
+    /** Normalizes an object in place. */
     static void normalize(ServedKind kind, ObjectNode object) {
         if (kind.type().equals(ResourceType.NAMESPACES)) {
             normalizeNamespace(object);
@@ -39,8 +38,9 @@ final class KindNormalizer {
     }
 
     /**
- * Gives a MicroTime exactly six decimals, as Go clients require. Schema validation rejects malformed times later.
- */
+     * Gives a MicroTime exactly six decimals, as Go clients require. Schema validation rejects
+     * malformed times later.
+     */
     private static void formatMicroTime(JsonNode parent, String field) {
         Matcher time = TIME_PARTS.matcher(parent.path(field).asText());
         if (parent instanceof ObjectNode object && time.matches()) {
@@ -61,9 +61,7 @@ final class KindNormalizer {
         }
     }
 
-    /**
- * Moves the write-only {@code stringData} into {@code data}, encoded as Base64.
- */
+    /** Moves the write-only {@code stringData} into {@code data}, encoded as Base64. */
     private static void encodeStringData(ObjectNode secret) {
         JsonNode stringData = secret.remove("stringData");
         if (!(stringData instanceof ObjectNode entries)) {

@@ -9,17 +9,17 @@ import dev.portolan.model.resource.Document;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * The maintenance of {@code metadata.managedFields} for writes other than server-side apply.
- */
+/** The maintenance of {@code metadata.managedFields} for writes other than server-side apply. */
 final class ManagedFieldsUpdater {
     private ManagedFieldsUpdater() {}
 
     /**
- * Returns {@code next} with the changed fields assigned to the request's field manager.
- * @param old the previous state; empty for a new object
- */
-    static Document recordUpdate(ResourceRequest resourceRequest, Optional<Document> old, Document next, Instant now) {
+     * Returns {@code next} with the changed fields assigned to the request's field manager.
+     *
+     * @param old the previous state; empty for a new object
+     */
+    static Document recordUpdate(
+            ResourceRequest resourceRequest, Optional<Document> old, Document next, Instant now) {
         JsonNode oldStatus = old.orElseGet(Document::empty).at("status");
         if (!resourceRequest.kind().hasStatus()
                 || resourceRequest.isStatus()
@@ -27,7 +27,8 @@ final class ManagedFieldsUpdater {
             return update(resourceRequest, old, next, now);
         }
         // The server changed the status, such as a policy's author, so the client must not own it.
-        return withStatus(update(resourceRequest, old, withStatus(next, oldStatus), now), next.at("status"));
+        return withStatus(
+                update(resourceRequest, old, withStatus(next, oldStatus), now), next.at("status"));
     }
 
     private static Document withStatus(Document object, JsonNode status) {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The rules for server-managed metadata (UID, timestamps, generation) and for separating spec from status. The methods do no I/O, but modify the JSON trees passed to them.
+ * The rules for server-managed metadata (UID, timestamps, generation) and for separating spec from
+ * status. The methods do no I/O, but modify the JSON trees passed to them.
  */
 final class MetadataRules {
     private static final Set<String> NON_SPEC_FIELDS = Set.of("metadata", "status");
@@ -33,10 +34,11 @@ final class MetadataRules {
     private MetadataRules() {}
 
     /**
- * Checks apiVersion, kind, namespace and name against the URL, and fills in the missing ones.
- * @param name the name in the URL; empty for a POST to a collection
- * @throws ApiException 400 on a mismatch
- */
+     * Checks apiVersion, kind, namespace and name against the URL, and fills in the missing ones.
+     *
+     * @param name the name in the URL; empty for a POST to a collection
+     * @throws ApiException 400 on a mismatch
+     */
     static void reconcileWithPath(ResourceRequest resourceRequest, String name, ObjectNode object) {
         ServedKind kind = resourceRequest.kind();
         requireEqual("API version", object.path("apiVersion").asText(), kind.apiVersion());
@@ -50,7 +52,8 @@ final class MetadataRules {
         metadata.properties()
                 .removeIf(entry ->
                         entry.getValue().isNull()
-                                || (MAP_FIELDS.contains(entry.getKey()) && entry.getValue().isEmpty()));
+                                || (MAP_FIELDS.contains(entry.getKey())
+                                        && entry.getValue().isEmpty()));
         String namespace = metadata.path("namespace").asText();
         if (!kind.namespaced()) {
             metadata.remove("namespace");
@@ -94,8 +97,9 @@ final class MetadataRules {
     }
 
     /**
- * Initializes the server-managed metadata of a new object. Drops the status if the kind has that subresource.
- */
+     * Initializes the server-managed metadata of a new object. Drops the status if the kind has
+     * that subresource.
+     */
     static void prepareForCreate(ServedKind kind, ObjectNode object, String uid, Instant now) {
         ObjectNode metadata = (ObjectNode) object.get("metadata");
         metadata.remove(
@@ -113,13 +117,17 @@ final class MetadataRules {
     }
 
     /**
- * Returns the next state of an object, with its server-managed metadata preserved. An update of the main resource keeps the old status; an update of the status keeps everything else.
- * @throws ApiException 409 if the UID differs, 403 if a finalizer is added during deletion
- */
-    static ObjectNode prepareForUpdate(ResourceRequest resourceRequest, ResourceKey key, Document old, ObjectNode submitted) {
+     * Returns the next state of an object, with its server-managed metadata preserved. An update of
+     * the main resource keeps the old status; an update of the status keeps everything else.
+     *
+     * @throws ApiException 409 if the UID differs, 403 if a finalizer is added during deletion
+     */
+    static ObjectNode prepareForUpdate(
+            ResourceRequest resourceRequest, ResourceKey key, Document old, ObjectNode submitted) {
         ObjectNode result = resourceRequest.isStatus() ? old.mutableCopy() : submitted;
         if (resourceRequest.kind().hasStatus()) {
-            JsonNode status = resourceRequest.isStatus() ? submitted.get("status") : old.node().get("status");
+            JsonNode status =
+                    resourceRequest.isStatus() ? submitted.get("status") : old.node().get("status");
             if (status == null || status.isNull()) {
                 result.remove("status");
             } else {
@@ -152,9 +160,7 @@ final class MetadataRules {
         return result;
     }
 
-    /**
- * Returns a copy with a deletionTimestamp and the given finalizers.
- */
+    /** Returns a copy with a deletionTimestamp and the given finalizers. */
     static Document markForDeletion(Document object, List<String> finalizers, Instant now) {
         return object.edit(root -> {
             ObjectNode metadata = root.withObject("/metadata");
@@ -176,9 +182,7 @@ final class MetadataRules {
         return object.items("metadata", "finalizers").stream().map(JsonNode::asText).toList();
     }
 
-    /**
- * Formats a time in RFC 3339 with whole seconds, as Kubernetes does.
- */
+    /** Formats a time in RFC 3339 with whole seconds, as Kubernetes does. */
     static String formatTime(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString();
     }

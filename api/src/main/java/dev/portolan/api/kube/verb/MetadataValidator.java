@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/**
- * The validator of an object's name, labels and annotations.
- */
+/** The validator of an object's name, labels and annotations. */
 final class MetadataValidator {
     private static final int MAX_SUBDOMAIN_LENGTH = 253;
     private static final int MAX_DNS_LABEL_LENGTH = 63;
@@ -27,9 +25,7 @@ final class MetadataValidator {
             Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
     private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?");
 
-    /**
- * Types whose names appear in DNS names or label values, and must therefore be DNS labels.
- */
+    /** Types whose names appear in DNS names or label values, and must therefore be DNS labels. */
     private static final Set<ResourceType> DNS_LABEL_NAMED_TYPES =
             Set.of(
                     ResourceType.NAMESPACES,
@@ -38,16 +34,12 @@ final class MetadataValidator {
                     ResourceType.SERVICE_IMPORTS,
                     ResourceType.MEMBER_CLUSTERS);
 
-    /**
- * RBAC names only have to be valid path segments, so they may contain colons and capitals.
- */
+    /** RBAC names only have to be valid path segments, so they may contain colons and capitals. */
     private static final String RBAC_GROUP = "rbac.authorization.k8s.io";
 
     private MetadataValidator() {}
 
-    /**
- * Returns the errors in an object's metadata, up to {@link SchemaValidator#MAX_PROBLEMS}.
- */
+    /** Returns the errors in an object's metadata, up to {@link SchemaValidator#MAX_PROBLEMS}. */
     static List<StatusCause> validate(ServedKind kind, JsonNode metadata) {
         List<StatusCause> causes = new ArrayList<>();
         String name = metadata.path("name").asText();
@@ -63,7 +55,11 @@ final class MetadataValidator {
                 causes.add(
                         StatusCause.invalid(
                                 "metadata.labels",
-                                "\"" + label.getKey() + "\": a label's key must be at most 63 letters, digits, '-', '_' and '.', with an optional domain prefix, as in example.com/tier"));
+                                "\""
+                                        + label.getKey()
+                                        + "\": a label's key must be at most 63 letters, digits,"
+                                        + " '-', '_' and '.', with an optional domain prefix, as in"
+                                        + " example.com/tier"));
             }
             if (label.getValue().isTextual() && !LabelSyntax.isValue(label.getValue().asText())) {
                 causes.add(

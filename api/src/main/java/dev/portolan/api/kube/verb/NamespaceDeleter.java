@@ -14,12 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cascading deletion of a namespace: it deletes the contents, and removes the namespace once it is empty.
+ * The cascading deletion of a namespace: it deletes the contents, and removes the namespace once it
+ * is empty.
  */
 final class NamespaceDeleter {
-    /**
- * Repeated sweeps catch objects that were created while the namespace was being emptied.
- */
+    /** Repeated sweeps catch objects that were created while the namespace was being emptied. */
     private static final int MAX_SWEEPS = 5;
 
     private final ResourceStore store;
@@ -33,8 +32,9 @@ final class NamespaceDeleter {
     }
 
     /**
- * Deletes the contents of a terminating namespace, then the namespace itself if nothing remains.
- */
+     * Deletes the contents of a terminating namespace, then the namespace itself if nothing
+     * remains.
+     */
     DeleteHandler.Deletion deleteWithContents(StoredObject namespace) {
         Namespace name = Namespace.of(namespace.key().name());
         for (int sweep = 0; sweep < MAX_SWEEPS; sweep++) {
@@ -47,9 +47,7 @@ final class NamespaceDeleter {
         return removeIfEmpty(namespace);
     }
 
-    /**
- * Removes a terminating namespace if its last object has just been removed.
- */
+    /** Removes a terminating namespace if its last object has just been removed. */
     void finishDeletionIfEmpty(Namespace namespace) {
         if (namespace.isNone()) {
             return;
@@ -98,7 +96,8 @@ final class NamespaceDeleter {
         return MetadataRules.isTerminating(object.content())
                 || access.tryReplace(
                                 object,
-                                MetadataRules.markForDeletion(object.content(), finalizers, clock.instant()))
+                                MetadataRules.markForDeletion(
+                                        object.content(), finalizers, clock.instant()))
                         .isPresent();
     }
 

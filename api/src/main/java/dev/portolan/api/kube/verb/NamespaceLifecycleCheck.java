@@ -1,13 +1,14 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 /**
- * The check that objects are created only in active namespaces, like Kubernetes' NamespaceLifecycle admission plugin.
+ * The check that objects are created only in active namespaces, like Kubernetes' NamespaceLifecycle
+ * admission plugin.
  */
 final class NamespaceLifecycleCheck {
     private final OptimisticStore store;
@@ -17,15 +18,18 @@ final class NamespaceLifecycleCheck {
     }
 
     /**
- * Checks the namespace of a create request.
- * @throws ApiException 404 if it does not exist, 403 if it is terminating
- */
+     * Checks the namespace of a create request.
+     *
+     * @throws ApiException 404 if it does not exist, 403 if it is terminating
+     */
     void requireActive(ResourceRequest resourceRequest) {
         if (!resourceRequest.kind().namespaced()) {
             return;
         }
-        ResourceKey key = ResourceKey.of(ResourceType.NAMESPACES, resourceRequest.namespace().name());
-        StoredObject namespace = store.readForAttempt(key, 0).orElseThrow(() -> ApiErrors.notFound(key));
+        ResourceKey key =
+                ResourceKey.of(ResourceType.NAMESPACES, resourceRequest.namespace().name());
+        StoredObject namespace =
+                store.readForAttempt(key, 0).orElseThrow(() -> ApiErrors.notFound(key));
         if (MetadataRules.isTerminating(namespace.content())) {
             throw ApiErrors.forbidden(
                     resourceRequest.key(),

@@ -8,7 +8,8 @@ import dev.portolan.api.schema.JsonTreeLimits;
 import java.util.Optional;
 
 /**
- * Size limits on a whole object, which patches and managed fields can grow beyond the limits of a request body.
+ * Size limits on a whole object, which patches and managed fields can grow beyond the limits of a
+ * request body.
  */
 final class ObjectLimits {
     /** Every write compares the object with the fields of each manager. */
@@ -17,9 +18,10 @@ final class ObjectLimits {
     private ObjectLimits() {}
 
     /**
- * Checks an object.
- * @throws ApiException 413 if it exceeds a limit
- */
+     * Checks an object.
+     *
+     * @throws ApiException 413 if it exceeds a limit
+     */
     static void check(JsonNode object) {
         Optional<String> problem = new JsonTreeLimits().check(object);
         if (problem.isPresent()) {

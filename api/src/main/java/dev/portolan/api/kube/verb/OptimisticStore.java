@@ -1,8 +1,8 @@
 package dev.portolan.api.kube.verb;
 
 import dev.portolan.api.flow.RequestCost;
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
@@ -15,12 +15,12 @@ import dev.portolan.model.resource.WriteOutcome;
 import java.util.Optional;
 
 /**
- * Store operations for read-modify-write loops with optimistic concurrency. The first attempt reads this node's local copy, because the revision precondition of the write detects stale data. Writes are charged to the caller's flow-control account.
+ * Store operations for read-modify-write loops with optimistic concurrency. The first attempt reads
+ * this node's local copy, because the revision precondition of the write detects stale data. Writes
+ * are charged to the caller's flow-control account.
  */
 final class OptimisticStore {
-    /**
- * The number of attempts before a conflict is returned to the client.
- */
+    /** The number of attempts before a conflict is returned to the client. */
     static final int MAX_ATTEMPTS = 6;
 
     private final ResourceStore store;
@@ -30,8 +30,9 @@ final class OptimisticStore {
     }
 
     /**
- * Reads an object. Attempt 0 uses the local copy if that has the object; all other reads are linearizable.
- */
+     * Reads an object. Attempt 0 uses the local copy if that has the object; all other reads are
+     * linearizable.
+     */
     Optional<StoredObject> readForAttempt(ResourceKey key, int attempt) {
         Optional<StoredObject> local =
                 attempt == 0 ? store.get(key, ReadConsistency.LOCAL) : Optional.empty();
@@ -41,9 +42,10 @@ final class OptimisticStore {
     }
 
     /**
- * Creates an object.
- * @throws ApiException 409 if it already exists
- */
+     * Creates an object.
+     *
+     * @throws ApiException 409 if it already exists
+     */
     StoredObject create(ResourceKey key, Document content) {
         RequestCost.chargeWrite(content::weight);
         return switch (store.write(Write.create(key, content))) {
@@ -55,16 +57,18 @@ final class OptimisticStore {
     }
 
     /**
- * Replaces an object and returns its new state, or empty if it was changed or deleted concurrently.
- */
+     * Replaces an object and returns its new state, or empty if it was changed or deleted
+     * concurrently.
+     */
     Optional<StoredObject> tryReplace(StoredObject old, Document content) {
         RequestCost.chargeWrite(content::weight);
         return tryWrite(Write.update(old.key(), content, old.revision()));
     }
 
     /**
- * Removes an object and returns its last state, or empty if it was changed or deleted concurrently.
- */
+     * Removes an object and returns its last state, or empty if it was changed or deleted
+     * concurrently.
+     */
     Optional<StoredObject> tryRemove(StoredObject old) {
         RequestCost.chargeWrite(() -> 0);
         return tryWrite(Write.delete(old.key(), old.revision()));
@@ -79,9 +83,7 @@ final class OptimisticStore {
         };
     }
 
-    /**
- * Returns the result of a dry-run create, which has no revision.
- */
+    /** Returns the result of a dry-run create, which has no revision. */
     static StoredObject dryRunObject(ResourceKey key, Document content) {
         return new StoredObject(key, Revision.ZERO, Revision.ZERO, content);
     }

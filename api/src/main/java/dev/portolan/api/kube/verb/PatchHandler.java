@@ -3,10 +3,10 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.patch.JsonMergePatch;
 import dev.portolan.api.patch.JsonPatch;
 import dev.portolan.api.patch.PatchResult;
@@ -16,7 +16,8 @@ import dev.portolan.api.schema.ServedKind;
 import java.util.List;
 
 /**
- * The handler for {@code PATCH}. The content type selects JSON patch, merge patch, strategic merge patch or server-side apply.
+ * The handler for {@code PATCH}. The content type selects JSON patch, merge patch, strategic merge
+ * patch or server-side apply.
  */
 final class PatchHandler {
     private static final String JSON_PATCH = "application/json-patch+json";
@@ -28,7 +29,8 @@ final class PatchHandler {
     private final ScaleHandler scaleHandler;
     private final ApplyHandler applyHandler;
 
-    PatchHandler(UpdateHandler updateHandler, ScaleHandler scaleHandler, ApplyHandler applyHandler) {
+    PatchHandler(
+            UpdateHandler updateHandler, ScaleHandler scaleHandler, ApplyHandler applyHandler) {
         this.updateHandler = updateHandler;
         this.scaleHandler = scaleHandler;
         this.applyHandler = applyHandler;
@@ -42,7 +44,9 @@ final class PatchHandler {
             return applyHandler.apply(resourceRequest);
         }
         ObjectMutation mutation = parsePatch(resourceRequest, mediaType);
-        return isScale ? scaleHandler.update(resourceRequest, mutation) : updateHandler.update(resourceRequest, mutation);
+        return isScale
+                ? scaleHandler.update(resourceRequest, mutation)
+                : updateHandler.update(resourceRequest, mutation);
     }
 
     private static ObjectMutation parsePatch(ResourceRequest resourceRequest, String mediaType) {
@@ -50,13 +54,16 @@ final class PatchHandler {
         JsonNode patch = RequestBodyParser.parseJson(resourceRequest.request());
         return switch (mediaType) {
             case JSON_PATCH -> current -> unwrap(resourceRequest, JsonPatch.apply(current, patch));
-            case MERGE_PATCH -> current -> unwrap(resourceRequest, JsonMergePatch.apply(current, patch));
+            case MERGE_PATCH ->
+                    current -> unwrap(resourceRequest, JsonMergePatch.apply(current, patch));
             case STRATEGIC_PATCH -> {
                 if (!kind.supportsStrategicMergePatch()) {
                     throw ApiErrors.unsupportedMediaType(supportedMediaTypes(kind));
                 }
                 yield current ->
-                        unwrap(resourceRequest, StrategicMergePatch.apply(kind.schema(), current, patch));
+                        unwrap(
+                                resourceRequest,
+                                StrategicMergePatch.apply(kind.schema(), current, patch));
             }
             default -> throw ApiErrors.unsupportedMediaType(supportedMediaTypes(kind));
         };
@@ -70,7 +77,8 @@ final class PatchHandler {
         };
     }
 
-    private static ApiException toApiException(ResourceRequest resourceRequest, PatchResult.Reason reason, String message) {
+    private static ApiException toApiException(
+            ResourceRequest resourceRequest, PatchResult.Reason reason, String message) {
         return switch (reason) {
             case MALFORMED -> ApiErrors.badRequest(message);
             case UNAPPLICABLE ->

@@ -1,13 +1,13 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.query.ContinueToken;
 import dev.portolan.api.kube.query.ListPage;
-import dev.portolan.api.kube.query.ResourceVersionOptions;
 import dev.portolan.api.kube.query.ListSelector;
+import dev.portolan.api.kube.query.ResourceVersionOptions;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceList;
@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The handler for get and list. A read without a resourceVersion is linearizable. If there is no quorum, it falls back to this node's local copy and returns a warning.
+ * The handler for get and list. A read without a resourceVersion is linearizable. If there is no
+ * quorum, it falls back to this node's local copy and returns a warning.
  */
 final class ReadHandler {
     private final ResourceStore store;
@@ -33,9 +34,7 @@ final class ReadHandler {
         this.clock = clock;
     }
 
-    /**
- * The result of a read, with warnings for the client.
- */
+    /** The result of a read, with warnings for the client. */
     record ReadResult<T>(T value, List<String> warnings) {}
 
     ApiResponse.Buffered get(ResourceRequest resourceRequest) {
@@ -43,24 +42,27 @@ final class ReadHandler {
                 readWithFallback(
                         ResourceVersionOptions.consistency(resourceRequest.request()),
                         consistency -> store.get(resourceRequest.key(), consistency));
-        StoredObject object = result.value().orElseThrow(() -> ApiErrors.notFound(resourceRequest.key()));
+        StoredObject object =
+                result.value().orElseThrow(() -> ApiErrors.notFound(resourceRequest.key()));
         return ApiResponse.json(
                         200,
-                        ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant())
+                        ObjectRenderer.of(
+                                        resourceRequest.kind(),
+                                        resourceRequest.request(),
+                                        clock.instant())
                                 .render(object))
                 .withWarnings(result.warnings());
     }
 
     ApiResponse list(ResourceRequest resourceRequest) {
         ObjectRenderer objectRenderer =
-                ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant());
+                ObjectRenderer.of(
+                        resourceRequest.kind(), resourceRequest.request(), clock.instant());
         ReadResult<ListPage> page = readPage(resourceRequest);
         return objectRenderer.renderList(page.value(), page.warnings());
     }
 
-    /**
- * Returns the objects that a collection request selects.
- */
+    /** Returns the objects that a collection request selects. */
     ListPage page(ResourceRequest resourceRequest) {
         return readPage(resourceRequest).value();
     }
@@ -71,24 +73,33 @@ final class ReadHandler {
         Optional<ContinueToken> after = request.parameter("continue").map(ContinueToken::parse);
         int limit = ListPage.parseLimit(request);
         ReadResult<ResourceList> collection = readAll(resourceRequest, after);
-        return new ReadResult<>(ListPage.select(collection.value(), selector, after, limit), collection.warnings());
+        return new ReadResult<>(
+                ListPage.select(collection.value(), selector, after, limit), collection.warnings());
     }
 
-    private ReadResult<ResourceList> readAll(ResourceRequest resourceRequest, Optional<ContinueToken> after) {
+    private ReadResult<ResourceList> readAll(
+            ResourceRequest resourceRequest, Optional<ContinueToken> after) {
         Optional<Revision> exact =
                 after.map(ContinueToken::revision)
                         .or(() -> ResourceVersionOptions.exactRevision(resourceRequest.request()));
         if (exact.isPresent()) {
-            return new ReadResult<>(listAt(resourceRequest, exact.get(), after.isPresent()), List.of());
+            return new ReadResult<>(
+                    listAt(resourceRequest, exact.get(), after.isPresent()), List.of());
         }
         return readWithFallback(
                 ResourceVersionOptions.consistency(resourceRequest.request()),
-                consistency -> store.list(resourceRequest.kind().type(), resourceRequest.namespace(), consistency));
+                consistency ->
+                        store.list(
+                                resourceRequest.kind().type(),
+                                resourceRequest.namespace(),
+                                consistency));
     }
 
-    private ResourceList listAt(ResourceRequest resourceRequest, Revision revision, boolean continued) {
+    private ResourceList listAt(
+            ResourceRequest resourceRequest, Revision revision, boolean continued) {
         try {
-            return store.listAt(resourceRequest.kind().type(), resourceRequest.namespace(), revision);
+            return store.listAt(
+                    resourceRequest.kind().type(), resourceRequest.namespace(), revision);
         } catch (StoreException e) {
             if (e.reason() == StoreException.Reason.EXPIRED && continued) {
                 throw new ApiException(
@@ -102,9 +113,10 @@ final class ReadHandler {
     }
 
     /**
- * Runs a query. If a linearizable read is unavailable, reads the local copy and adds a warning.
- */
-    private <T> ReadResult<T> readWithFallback(ReadConsistency consistency, Function<ReadConsistency, T> query) {
+     * Runs a query. If a linearizable read is unavailable, reads the local copy and adds a warning.
+     */
+    private <T> ReadResult<T> readWithFallback(
+            ReadConsistency consistency, Function<ReadConsistency, T> query) {
         try {
             return new ReadResult<>(query.apply(consistency), List.of());
         } catch (StoreException e) {
@@ -115,7 +127,9 @@ final class ReadHandler {
             return new ReadResult<>(
                     query.apply(ReadConsistency.LOCAL),
                     List.of(
-                            "no quorum: served from this node's local copy at revision " + store.revision() + ", which may be out of date"));
+                            "no quorum: served from this node's local copy at revision "
+                                    + store.revision()
+                                    + ", which may be out of date"));
         }
     }
 }

@@ -5,18 +5,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.protobuf.ProtobufBody;
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.schema.BoundedParser;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * The parser of request bodies in JSON, YAML or Kubernetes protobuf.
- */
+/** The parser of request bodies in JSON, YAML or Kubernetes protobuf. */
 public final class RequestBodyParser {
     private static final String SUPPORTED_MEDIA_TYPES =
             "application/json, application/yaml, " + ProtobufBody.MEDIA_TYPE;
@@ -24,9 +22,10 @@ public final class RequestBodyParser {
     private RequestBodyParser() {}
 
     /**
- * Parses the body as one object, according to its content type.
- * @throws ApiException 400 if it is malformed, 415 for an unsupported content type
- */
+     * Parses the body as one object, according to its content type.
+     *
+     * @throws ApiException 400 if it is malformed, 415 for an unsupported content type
+     */
     public static ObjectNode parseObject(ApiRequest request) {
         return switch (mediaType(request)) {
             case "", "application/json" -> requireObject(parseJson(request));
@@ -37,9 +36,7 @@ public final class RequestBodyParser {
         };
     }
 
-    /**
- * Parses the body as JSON regardless of its content type, as patches require.
- */
+    /** Parses the body as JSON regardless of its content type, as patches require. */
     public static JsonNode parseJson(ApiRequest request) {
         try {
             return BoundedParser.parseJson(request.body());
@@ -49,9 +46,10 @@ public final class RequestBodyParser {
     }
 
     /**
- * Parses YAML or JSON text.
- * @throws ApiException 400 unless the text contains exactly one object
- */
+     * Parses YAML or JSON text.
+     *
+     * @throws ApiException 400 unless the text contains exactly one object
+     */
     public static ObjectNode parseYamlObject(byte[] text) {
         IOException jsonFailure = null;
         if (text.length > 0 && text[0] == '{') {
@@ -73,13 +71,12 @@ public final class RequestBodyParser {
             }
             return requireObject(documents.getFirst());
         } catch (IOException e) {
-            throw parseError(jsonFailure == null || e instanceof JsonProcessingException ? e : jsonFailure);
+            throw parseError(
+                    jsonFailure == null || e instanceof JsonProcessingException ? e : jsonFailure);
         }
     }
 
-    /**
- * Returns the content type in lower case, without parameters.
- */
+    /** Returns the content type in lower case, without parameters. */
     static String mediaType(ApiRequest request) {
         return request.contentType().split(";", 2)[0].trim().toLowerCase(Locale.ROOT);
     }

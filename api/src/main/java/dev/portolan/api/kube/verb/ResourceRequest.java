@@ -1,8 +1,8 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.query.ListSelector;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.access.AccessRequest;
@@ -15,6 +15,7 @@ import java.util.Optional;
 
 /**
  * An API request together with the collection, object or subresource that its path resolves to.
+ *
  * @param name the object's name; empty for a collection
  * @param subresource the subresource; empty for the main resource
  */
@@ -31,9 +32,10 @@ public record ResourceRequest(
     }
 
     /**
- * Returns true if the request has {@code dryRun=All}.
- * @throws ApiException 400 for any other non-empty value
- */
+     * Returns true if the request has {@code dryRun=All}.
+     *
+     * @throws ApiException 400 for any other non-empty value
+     */
     public boolean isDryRun() {
         List<String> values = request.query().getOrDefault("dryRun", List.of());
         for (String value : values) {
@@ -45,8 +47,9 @@ public record ResourceRequest(
     }
 
     /**
- * Returns the {@code fieldManager} parameter, which defaults to the User-Agent up to its first slash.
- */
+     * Returns the {@code fieldManager} parameter, which defaults to the User-Agent up to its first
+     * slash.
+     */
     public String fieldManager() {
         return request.parameter("fieldManager")
                 .or(() ->
@@ -55,9 +58,7 @@ public record ResourceRequest(
                 .orElse(DEFAULT_MANAGER);
     }
 
-    /**
- * Returns the RBAC attributes of this request, with the verb derived from the HTTP method.
- */
+    /** Returns the RBAC attributes of this request, with the verb derived from the HTTP method. */
     AccessRequest.Resource accessRequest() {
         boolean isCollection = name.isEmpty();
         return accessRequest(
@@ -72,8 +73,9 @@ public record ResourceRequest(
     }
 
     /**
- * Returns the RBAC attributes for a verb. A list or watch that selects one name needs permission for that name only.
- */
+     * Returns the RBAC attributes for a verb. A list or watch that selects one name needs
+     * permission for that name only.
+     */
     public AccessRequest.Resource accessRequest(String verb) {
         String objectName =
                 name.isEmpty() && (verb.equals("list") || verb.equals("watch"))

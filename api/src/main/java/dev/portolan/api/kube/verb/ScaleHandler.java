@@ -3,11 +3,11 @@ package dev.portolan.api.kube.verb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ResponseJson;
+import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.StoredObject;
@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The handler for the {@code scale} subresource, which exposes a replica count as an {@code autoscaling/v1} Scale.
+ * The handler for the {@code scale} subresource, which exposes a replica count as an {@code
+ * autoscaling/v1} Scale.
  */
 final class ScaleHandler {
     private final OptimisticStore store;
@@ -31,23 +32,31 @@ final class ScaleHandler {
 
     ApiResponse.Buffered get(ResourceRequest resourceRequest) {
         StoredObject object =
-                store.readForAttempt(resourceRequest.key(), 1).orElseThrow(() -> ApiErrors.notFound(resourceRequest.key()));
+                store.readForAttempt(resourceRequest.key(), 1)
+                        .orElseThrow(() -> ApiErrors.notFound(resourceRequest.key()));
         return ApiResponse.json(200, scaleOf(resourceRequest, object.render()));
     }
 
     /**
- * Updates the replica count.
- * @param mutation a mutation of the Scale, not of its parent object
- */
+     * Updates the replica count.
+     *
+     * @param mutation a mutation of the Scale, not of its parent object
+     */
     ApiResponse.Buffered update(ResourceRequest resourceRequest, ObjectMutation mutation) {
-        ServedKind.ScalePaths paths = resourceRequest.kind().scale().orElseThrow(ApiErrors::pathNotFound);
+        ServedKind.ScalePaths paths =
+                resourceRequest.kind().scale().orElseThrow(ApiErrors::pathNotFound);
         UpdateHandler.Result result =
                 updateHandler.updateWithRetry(
                         resourceRequest,
                         current -> {
-                            ObjectNode scale = mutation.apply(scaleOf(resourceRequest, Document.copyOf(current)));
+                            ObjectNode scale =
+                                    mutation.apply(
+                                            scaleOf(resourceRequest, Document.copyOf(current)));
                             JsonNode replicas = scale.path("spec").path("replicas");
-                            putAtPath(current, splitPath(paths.specReplicas()), parseReplicas(resourceRequest, replicas));
+                            putAtPath(
+                                    current,
+                                    splitPath(paths.specReplicas()),
+                                    parseReplicas(resourceRequest, replicas));
                             String expectedVersion =
                                     scale.path("metadata").path("resourceVersion").asText();
                             current.withObject("/metadata").put("resourceVersion", expectedVersion);
@@ -57,9 +66,7 @@ final class ScaleHandler {
                 .withWarnings(result.warnings());
     }
 
-    /**
- * Handles a {@code PUT} of the Scale.
- */
+    /** Handles a {@code PUT} of the Scale. */
     ApiResponse.Buffered replace(ResourceRequest resourceRequest) {
         ObjectNode body = RequestBodyParser.parseObject(resourceRequest.request());
         return update(resourceRequest, current -> body);
@@ -84,7 +91,8 @@ final class ScaleHandler {
     }
 
     private static ObjectNode scaleOf(ResourceRequest resourceRequest, Document object) {
-        ServedKind.ScalePaths paths = resourceRequest.kind().scale().orElseThrow(ApiErrors::pathNotFound);
+        ServedKind.ScalePaths paths =
+                resourceRequest.kind().scale().orElseThrow(ApiErrors::pathNotFound);
         ObjectNode scale = ResponseJson.newTypedObject("autoscaling/v1", "Scale");
         ObjectNode metadata = (ObjectNode) scale.get("metadata");
         for (String field :
@@ -101,9 +109,7 @@ final class ScaleHandler {
         return scale;
     }
 
-    /**
- * Formats a label selector in the syntax of {@code kubectl -l}.
- */
+    /** Formats a label selector in the syntax of {@code kubectl -l}. */
     private static String selectorText(JsonNode selector) {
         if (selector.isTextual()) {
             return selector.asText();

@@ -4,7 +4,8 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * The generator of {@code metadata.uid} values: version 4 UUIDs (RFC 9562) from a random source that tests can seed.
+ * The generator of {@code metadata.uid} values: version 4 UUIDs (RFC 9562) from a random source
+ * that tests can seed.
  */
 public final class UidGenerator {
     private UidGenerator() {}

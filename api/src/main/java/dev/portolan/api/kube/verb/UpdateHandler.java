@@ -2,9 +2,9 @@ package dev.portolan.api.kube.verb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The handler for {@code PUT}, and the read-modify-write loop that patches and scaling share with it.
+ * The handler for {@code PUT}, and the read-modify-write loop that patches and scaling share with
+ * it.
  */
 final class UpdateHandler {
     private final OptimisticStore store;
@@ -35,38 +36,39 @@ final class UpdateHandler {
         this.clock = clock;
     }
 
-    /**
- * Replaces an object or its status with the request body.
- */
+    /** Replaces an object or its status with the request body. */
     ApiResponse.Buffered replace(ResourceRequest resourceRequest) {
         ObjectNode body = RequestBodyParser.parseObject(resourceRequest.request());
         return update(resourceRequest, current -> body.deepCopy());
     }
 
-    /**
- * Applies a mutation and responds with the updated object.
- */
+    /** Applies a mutation and responds with the updated object. */
     ApiResponse.Buffered update(ResourceRequest resourceRequest, ObjectMutation mutation) {
         Result result = updateWithRetry(resourceRequest, mutation);
         return ApiResponse.json(
                         200,
-                        ObjectRenderer.of(resourceRequest.kind(), resourceRequest.request(), clock.instant())
+                        ObjectRenderer.of(
+                                        resourceRequest.kind(),
+                                        resourceRequest.request(),
+                                        clock.instant())
                                 .render(result.object()))
                 .withWarnings(result.warnings());
     }
 
-    /**
- * The updated object, with warnings for the client.
- */
+    /** The updated object, with warnings for the client. */
     record Result(StoredObject object, List<String> warnings) {}
 
     /**
- * Applies a mutation, and recomputes it after a concurrent write.
- * @throws ApiException 404 if the object does not exist, 409 on a conflict, or an error from the mutation or from admission
- */
+     * Applies a mutation, and recomputes it after a concurrent write.
+     *
+     * @throws ApiException 404 if the object does not exist, 409 on a conflict, or an error from
+     *     the mutation or from admission
+     */
     Result updateWithRetry(ResourceRequest resourceRequest, ObjectMutation mutation) {
         ResourceKey key = resourceRequest.key();
-        for (int attempt = resourceRequest.isDryRun() ? 1 : 0; attempt < OptimisticStore.MAX_ATTEMPTS; attempt++) {
+        for (int attempt = resourceRequest.isDryRun() ? 1 : 0;
+                attempt < OptimisticStore.MAX_ATTEMPTS;
+                attempt++) {
             StoredObject current =
                     store.readForAttempt(key, attempt).orElseThrow(() -> ApiErrors.notFound(key));
             ObjectNode desired =
@@ -76,7 +78,8 @@ final class UpdateHandler {
                                     .put("apiVersion", resourceRequest.kind().apiVersion()));
             MetadataRules.reconcileWithPath(resourceRequest, resourceRequest.name(), desired);
             String expectedVersion = desired.path("metadata").path("resourceVersion").asText();
-            if (!expectedVersion.isEmpty() && !expectedVersion.equals(current.revision().toString())) {
+            if (!expectedVersion.isEmpty()
+                    && !expectedVersion.equals(current.revision().toString())) {
                 if (attempt == 0) {
                     // The local copy may be stale. Retry with a linearizable read.
                     continue;
@@ -91,24 +94,33 @@ final class UpdateHandler {
         throw ApiErrors.staleResourceVersion(key);
     }
 
-    private Optional<Result> tryUpdate(ResourceRequest resourceRequest, StoredObject current, ObjectNode desired) {
+    private Optional<Result> tryUpdate(
+            ResourceRequest resourceRequest, StoredObject current, ObjectNode desired) {
         Instant now = clock.instant();
-        AdmissionPipeline.Decoded decoded = pipeline.decode(resourceRequest.kind(), desired, resourceRequest.request());
+        AdmissionPipeline.Decoded decoded =
+                pipeline.decode(resourceRequest.kind(), desired, resourceRequest.request());
         ObjectNode next =
-                MetadataRules.prepareForUpdate(resourceRequest, current.key(), current.content(), decoded.object());
+                MetadataRules.prepareForUpdate(
+                        resourceRequest, current.key(), current.content(), decoded.object());
         KindNormalizer.normalize(resourceRequest.kind(), next);
         AdmittedObject admitted =
-                pipeline.admit(resourceRequest, next, Optional.of(current.content()), decoded.warnings());
+                pipeline.admit(
+                        resourceRequest, next, Optional.of(current.content()), decoded.warnings());
         Document withManagedFields =
-                ManagedFieldsUpdater.recordUpdate(resourceRequest, Optional.of(current.content()), admitted.content(), now);
-        return persist(resourceRequest, current, withManagedFields).map(object -> new Result(object, admitted.warnings()));
+                ManagedFieldsUpdater.recordUpdate(
+                        resourceRequest, Optional.of(current.content()), admitted.content(), now);
+        return persist(resourceRequest, current, withManagedFields)
+                .map(object -> new Result(object, admitted.warnings()));
     }
 
     /**
- * Stores the next state, unless this is a dry run. A terminating object without finalizers is removed instead.
- * @return empty if a concurrent write came first
- */
-    Optional<StoredObject> persist(ResourceRequest resourceRequest, StoredObject current, Document next) {
+     * Stores the next state, unless this is a dry run. A terminating object without finalizers is
+     * removed instead.
+     *
+     * @return empty if a concurrent write came first
+     */
+    Optional<StoredObject> persist(
+            ResourceRequest resourceRequest, StoredObject current, Document next) {
         ObjectLimits.check(next.node());
         if (resourceRequest.isDryRun()) {
             return Optional.of(
@@ -116,7 +128,8 @@ final class UpdateHandler {
         }
         if (MetadataRules.isTerminating(next) && MetadataRules.finalizers(next).isEmpty()) {
             Optional<StoredObject> removed = store.tryRemove(current);
-            removed.ifPresent(object -> namespaceDeleter.finishDeletionIfEmpty(object.key().namespace()));
+            removed.ifPresent(
+                    object -> namespaceDeleter.finishDeletionIfEmpty(object.key().namespace()));
             return removed;
         }
         return store.tryReplace(current, next);

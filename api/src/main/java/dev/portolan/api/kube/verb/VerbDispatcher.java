@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.access.WriteAuthorizer;
 import dev.portolan.api.admission.AdmissionCheck;
-import dev.portolan.api.kube.protocol.ApiResponse;
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.table.ResponseFormat;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ReadConsistency;
@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The entry point for all resource verbs except watch. It checks RBAC and dispatches to the verb's handler.
- * 
+ * The entry point for all resource verbs except watch. It checks RBAC and dispatches to the verb's
+ * handler.
+ *
  * <p>Thread-safe. Calls block.
  */
 public final class VerbDispatcher {
@@ -33,9 +34,11 @@ public final class VerbDispatcher {
     private final ScaleHandler scaleHandler;
 
     /**
- * Creates the handlers.
- * @param collectsGarbage true if a garbage collector processes the finalizers of foreground and orphan deletion
- */
+     * Creates the handlers.
+     *
+     * @param collectsGarbage true if a garbage collector processes the finalizers of foreground and
+     *     orphan deletion
+     */
     public VerbDispatcher(
             ResourceStore store,
             List<AdmissionCheck> admissionChecks,
@@ -51,39 +54,55 @@ public final class VerbDispatcher {
                                 .map(StoredObject::content)
                                 .toList();
         var authorizer = new WriteAuthorizer(rbacAuthorizer, objectLister);
-        AdmissionPipeline pipeline = new AdmissionPipeline(admissionChecks, objectLister, authorizer);
+        AdmissionPipeline pipeline =
+                new AdmissionPipeline(admissionChecks, objectLister, authorizer);
         this.readHandler = new ReadHandler(store, clock);
-        this.createHandler = new CreateHandler(access, pipeline, new NamespaceLifecycleCheck(access), clock, random);
+        this.createHandler =
+                new CreateHandler(
+                        access, pipeline, new NamespaceLifecycleCheck(access), clock, random);
         this.updateHandler = new UpdateHandler(access, namespaceDeleter, pipeline, clock);
         this.scaleHandler = new ScaleHandler(access, updateHandler);
         this.patchHandler =
                 new PatchHandler(
                         updateHandler,
                         scaleHandler,
-                        new ApplyHandler(access, rbacAuthorizer, pipeline, createHandler, updateHandler, clock));
-        this.deleteHandler = new DeleteHandler(access, namespaceDeleter, readHandler, authorizer, collectsGarbage, clock);
+                        new ApplyHandler(
+                                access,
+                                rbacAuthorizer,
+                                pipeline,
+                                createHandler,
+                                updateHandler,
+                                clock));
+        this.deleteHandler =
+                new DeleteHandler(
+                        access, namespaceDeleter, readHandler, authorizer, collectsGarbage, clock);
     }
 
     /**
- * Authorizes and executes a request.
- * @throws ApiException if the request is rejected
- * @throws dev.portolan.model.resource.StoreException if the store fails
- */
+     * Authorizes and executes a request.
+     *
+     * @throws ApiException if the request is rejected
+     * @throws dev.portolan.model.resource.StoreException if the store fails
+     */
     public ApiResponse handle(ResourceRequest resourceRequest) {
         rbacAuthorizer.require(resourceRequest.request().caller(), resourceRequest.accessRequest());
         requireKnownSubresource(resourceRequest);
         // Reject an unsupported Accept header before the write, not after it.
         var _ = ResponseFormat.negotiate(resourceRequest.request());
-        return resourceRequest.name().isEmpty() ? handleCollection(resourceRequest) : handleObject(resourceRequest);
+        return resourceRequest.name().isEmpty()
+                ? handleCollection(resourceRequest)
+                : handleObject(resourceRequest);
     }
 
     /**
- * Returns a new object as it would be stored, except for managedFields, without storing it.
- * @param object the manifest, which this method takes ownership of
- * @throws ApiException if the object would be rejected
- */
+     * Returns a new object as it would be stored, except for managedFields, without storing it.
+     *
+     * @param object the manifest, which this method takes ownership of
+     * @throws ApiException if the object would be rejected
+     */
     public Document dryRunCreate(ResourceRequest resourceRequest, ObjectNode object) {
-        rbacAuthorizer.require(resourceRequest.request().caller(), resourceRequest.accessRequest("create"));
+        rbacAuthorizer.require(
+                resourceRequest.request().caller(), resourceRequest.accessRequest("create"));
         return createHandler.dryRunCreate(resourceRequest, object);
     }
 
@@ -99,8 +118,12 @@ public final class VerbDispatcher {
     private ApiResponse.Buffered handleObject(ResourceRequest resourceRequest) {
         boolean isScale = resourceRequest.subresource().equals("scale");
         return switch (resourceRequest.request().method()) {
-            case "GET" -> isScale ? scaleHandler.get(resourceRequest) : readHandler.get(resourceRequest);
-            case "PUT" -> isScale ? scaleHandler.replace(resourceRequest) : updateHandler.replace(resourceRequest);
+            case "GET" ->
+                    isScale ? scaleHandler.get(resourceRequest) : readHandler.get(resourceRequest);
+            case "PUT" ->
+                    isScale
+                            ? scaleHandler.replace(resourceRequest)
+                            : updateHandler.replace(resourceRequest);
             case "PATCH" -> patchHandler.patch(resourceRequest);
             case "DELETE" -> {
                 if (!resourceRequest.subresource().isEmpty()) {

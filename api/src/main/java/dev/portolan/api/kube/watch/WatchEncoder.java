@@ -4,14 +4,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.protocol.FailureStatus;
 import dev.portolan.api.kube.protocol.ResponseJson;
-import dev.portolan.api.kube.table.ResponseFormat;
 import dev.portolan.api.kube.table.ObjectRenderer;
+import dev.portolan.api.kube.table.ResponseFormat;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
 /**
- * The JSON encoder for the events of one watch, in the format that the client negotiated. Not thread-safe.
+ * The JSON encoder for the events of one watch, in the format that the client negotiated. Not
+ * thread-safe.
  */
 final class WatchEncoder {
     private static final String INITIAL_EVENTS_END = "k8s.io/initial-events-end";
@@ -30,9 +31,10 @@ final class WatchEncoder {
     }
 
     /**
- * Encodes a BOOKMARK event.
- * @param endsInitialEvents true to mark the end of the initial events of a streaming list
- */
+     * Encodes a BOOKMARK event.
+     *
+     * @param endsInitialEvents true to mark the end of the initial events of a streaming list
+     */
     byte[] bookmark(Revision revision, boolean endsInitialEvents) {
         ServedKind kind = renderer.kind();
         ObjectNode body =

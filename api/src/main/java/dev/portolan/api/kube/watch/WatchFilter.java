@@ -6,14 +6,16 @@ import dev.portolan.model.resource.WatchEvent;
 import java.util.Optional;
 
 /**
- * The translation of store events for a watch with selectors. An object that starts to match appears as ADDED, and one that stops matching as DELETED.
+ * The translation of store events for a watch with selectors. An object that starts to match
+ * appears as ADDED, and one that stops matching as DELETED.
  */
 final class WatchFilter {
     private WatchFilter() {}
 
     /**
- * Returns the event type to send, or empty if the object matches neither before nor after the change.
- */
+     * Returns the event type to send, or empty if the object matches neither before nor after the
+     * change.
+     */
     static Optional<WatchEvent.Type> eventTypeFor(ListSelector selector, WatchEvent event) {
         if (selector.isEverything()) {
             return Optional.of(event.type());
@@ -26,10 +28,13 @@ final class WatchFilter {
         return switch (event.type()) {
             case ADDED -> matchesNow ? Optional.of(WatchEvent.Type.ADDED) : Optional.empty();
             case DELETED ->
-                    matchesNow || matchedBefore ? Optional.of(WatchEvent.Type.DELETED) : Optional.empty();
+                    matchesNow || matchedBefore
+                            ? Optional.of(WatchEvent.Type.DELETED)
+                            : Optional.empty();
             case MODIFIED -> {
                 if (matchesNow) {
-                    yield Optional.of(matchedBefore ? WatchEvent.Type.MODIFIED : WatchEvent.Type.ADDED);
+                    yield Optional.of(
+                            matchedBefore ? WatchEvent.Type.MODIFIED : WatchEvent.Type.ADDED);
                 }
                 yield matchedBefore ? Optional.of(WatchEvent.Type.DELETED) : Optional.empty();
             }

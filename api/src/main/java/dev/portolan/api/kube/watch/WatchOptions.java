@@ -1,11 +1,11 @@
 package dev.portolan.api.kube.watch;
 
+import dev.portolan.api.kube.protocol.ApiErrors;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.FailureStatus;
-import dev.portolan.api.kube.protocol.ApiErrors;
-import dev.portolan.api.kube.query.ResourceVersionOptions;
 import dev.portolan.api.kube.query.ListSelector;
+import dev.portolan.api.kube.query.ResourceVersionOptions;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 
@@ -14,6 +14,7 @@ import java.util.Optional;
 
 /**
  * The parsed query parameters of a watch.
+ *
  * @param startAfter the revision to resume after; empty to send the current objects first
  * @param linearizable true if the initial list must be linearizable instead of local
  * @param bookmarks true if the client accepts BOOKMARK events
@@ -27,17 +28,16 @@ record WatchOptions(
         boolean bookmarks,
         boolean markInitialEnd,
         Duration timeout) {
-    /**
- * Long enough to make reconnects rare, and short enough to rebalance clients across nodes.
- */
+    /** Long enough to make reconnects rare, and short enough to rebalance clients across nodes. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(30);
 
     private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
     /**
- * Parses the parameters of a request.
- * @throws ApiException 400 or 422 if they are invalid
- */
+     * Parses the parameters of a request.
+     *
+     * @throws ApiException 400 or 422 if they are invalid
+     */
     static WatchOptions of(ApiRequest request, ResourceType type) {
         Optional<Revision> revision =
                 request.parameter("resourceVersion").map(ResourceVersionOptions::parse);

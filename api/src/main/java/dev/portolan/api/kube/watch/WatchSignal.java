@@ -5,22 +5,14 @@ import dev.portolan.model.resource.WatchEvent;
 
 import java.util.List;
 
-/**
- * A notification that wakes the thread of a watch.
- */
+/** A notification that wakes the thread of a watch. */
 sealed interface WatchSignal {
-    /**
- * A batch of changes from the store.
- */
+    /** A batch of changes from the store. */
     record Changes(List<WatchEvent> events) implements WatchSignal {}
 
-    /**
- * The store subscription has ended, or the watch has fallen too far behind.
- */
+    /** The store subscription has ended, or the watch has fallen too far behind. */
     record StoreClosed(StoreException reason) implements WatchSignal {}
 
-    /**
- * The client has closed the connection.
- */
+    /** The client has closed the connection. */
     record ClientDisconnected() implements WatchSignal {}
 }

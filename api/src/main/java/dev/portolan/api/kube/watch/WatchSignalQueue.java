@@ -14,19 +14,16 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A bounded queue from the store to the thread of one watch. It never blocks the store: on overflow, the watch ends with 410 Expired.
+ * A bounded queue from the store to the thread of one watch. It never blocks the store: on
+ * overflow, the watch ends with 410 Expired.
  */
 final class WatchSignalQueue implements WatchListener {
-    /**
- * The maximum number of batches queued for a slow client.
- */
+    /** The maximum number of batches queued for a slow client. */
     private static final int CAPACITY = 1024;
 
     private final BlockingQueue<WatchSignal> pending = new ArrayBlockingQueue<>(CAPACITY);
 
-    /**
- * The signal that ends the watch. Once set, it takes priority over queued signals.
- */
+    /** The signal that ends the watch. Once set, it takes priority over queued signals. */
     private volatile @Nullable WatchSignal terminalSignal;
 
     @Override
@@ -59,9 +56,7 @@ final class WatchSignalQueue implements WatchListener {
         terminate(new WatchSignal.ClientDisconnected());
     }
 
-    /**
- * Returns the next signal, or empty after the timeout.
- */
+    /** Returns the next signal, or empty after the timeout. */
     Optional<WatchSignal> poll(Duration timeout) throws InterruptedException {
         WatchSignal terminal = terminalSignal;
         if (terminal != null) {

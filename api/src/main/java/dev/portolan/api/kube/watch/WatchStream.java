@@ -1,9 +1,8 @@
 package dev.portolan.api.kube.watch;
 
-import dev.portolan.api.kube.protocol.WatchEventSource;
 import dev.portolan.api.kube.protocol.ApiErrors;
+import dev.portolan.api.kube.protocol.WatchEventSource;
 import dev.portolan.api.kube.table.ObjectRenderer;
-import dev.portolan.model.control.EventSink;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceList;
 import dev.portolan.model.resource.ResourceStore;
@@ -22,17 +21,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One running watch. It sends the initial objects if requested, then each change, until the client disconnects, the timeout passes or the watch expires. The store subscription is closed on every exit.
+ * One running watch. It sends the initial objects if requested, then each change, until the client
+ * disconnects, the timeout passes or the watch expires. The store subscription is closed on every
+ * exit.
  */
 final class WatchStream implements WatchEventSource {
-    /**
- * Bookmarks report progress, and reveal a dead connection on an idle watch.
- */
+    /** Bookmarks report progress, and reveal a dead connection on an idle watch. */
     private static final Duration BOOKMARK_INTERVAL = Duration.ofSeconds(15);
 
     /**
- * A watch expires after lagging for this time, because it keeps old versions of objects in memory.
- */
+     * A watch expires after lagging for this time, because it keeps old versions of objects in
+     * memory.
+     */
     private static final Duration MAX_LAG = Duration.ofMinutes(5);
 
     private final ResourceStore store;
@@ -48,9 +48,7 @@ final class WatchStream implements WatchEventSource {
     /** The last time at which nothing was waiting to be sent. */
     private Instant lastCaughtUpAt;
 
-    /**
- * The revision of the last processed event. Accessed only by the watch's thread.
- */
+    /** The revision of the last processed event. Accessed only by the watch's thread. */
     private Revision lastRevision;
 
     WatchStream(
@@ -117,7 +115,10 @@ final class WatchStream implements WatchEventSource {
                     return;
                 }
             }
-            Instant wakeAt = options.bookmarks() && nextBookmark.isBefore(deadline) ? nextBookmark : deadline;
+            Instant wakeAt =
+                    options.bookmarks() && nextBookmark.isBefore(deadline)
+                            ? nextBookmark
+                            : deadline;
             boolean idle = signals.isEmpty();
             Optional<WatchSignal> signal = signals.poll(Duration.between(now, wakeAt));
             if (idle) {
@@ -129,9 +130,7 @@ final class WatchStream implements WatchEventSource {
         }
     }
 
-    /**
- * Handles a signal, and returns false if the watch must end.
- */
+    /** Handles a signal, and returns false if the watch must end. */
     private boolean handle(WatchSignal signal, Sink sink) throws InterruptedException {
         return switch (signal) {
             case WatchSignal.Changes(List<WatchEvent> events) -> sendAll(events, sink);
@@ -165,6 +164,7 @@ final class WatchStream implements WatchEventSource {
         }
         return sink.send(() ->
                 WatchFilter.eventTypeFor(options.selector(), event)
-                        .map(eventType -> encoder.event(eventType.name(), event.object(), event.revision())));
+                        .map(eventType ->
+                                encoder.event(eventType.name(), event.object(), event.revision())));
     }
 }

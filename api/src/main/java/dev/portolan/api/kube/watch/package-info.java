@@ -1,5 +1,6 @@
 /**
- * Kubernetes watches, which stream the changes of a collection. A slow or disconnected client never blocks the store.
+ * Kubernetes watches, which stream the changes of a collection. A slow or disconnected client never
+ * blocks the store.
  */
 @NullMarked
 package dev.portolan.api.kube.watch;

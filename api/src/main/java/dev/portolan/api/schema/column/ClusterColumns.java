@@ -19,14 +19,13 @@ import java.util.Locale;
 import java.util.TreeMap;
 
 /**
- * The printer columns of namespaces, configuration, RBAC, quotas, events and other built-in kinds that are not workloads, networking or storage.
+ * The printer columns of namespaces, configuration, RBAC, quotas, events and other built-in kinds
+ * that are not workloads, networking or storage.
  */
 public final class ClusterColumns {
     private ClusterColumns() {}
 
-    /**
- * Returns the default columns.
- */
+    /** Returns the default columns. */
     public static List<PrinterColumn> nameAndAge() {
         return List.of(NAME, AGE);
     }
@@ -78,7 +77,11 @@ public final class ClusterColumns {
                         o -> o.text("involvedObject", "fieldPath")),
                 wide("Source", "Component that reported the event.", ClusterColumns::source),
                 text("Message", "Description of the event.", o -> o.text("message").strip()),
-                since("First Seen", 1, "Time since the first occurrence.", ClusterColumns::firstSeen),
+                since(
+                        "First Seen",
+                        1,
+                        "Time since the first occurrence.",
+                        ClusterColumns::firstSeen),
                 wide("Count", "Number of occurrences.", o -> Long.toString(count(o))),
                 wide("Name", "Name of the event.", Document::name));
     }
@@ -130,7 +133,10 @@ public final class ClusterColumns {
                 AGE,
                 wide("Users", "Users in the binding.", o -> subjects(o, "User")),
                 wide("Groups", "Groups in the binding.", o -> subjects(o, "Group")),
-                wide("ServiceAccounts", "Service accounts in the binding.", o -> subjects(o, "ServiceAccount")));
+                wide(
+                        "ServiceAccounts",
+                        "Service accounts in the binding.",
+                        o -> subjects(o, "ServiceAccount")));
     }
 
     public static List<PrinterColumn> disruptionBudgets() {
@@ -166,7 +172,10 @@ public final class ClusterColumns {
                         "MinPods",
                         "Minimum number of replicas.",
                         o -> o.optionalText("spec", "minReplicas").orElse("1")),
-                number("MaxPods", "Maximum number of replicas.", o -> o.at("spec", "maxReplicas").asLong()),
+                number(
+                        "MaxPods",
+                        "Maximum number of replicas.",
+                        o -> o.at("spec", "maxReplicas").asLong()),
                 number(
                         "Replicas",
                         "Current number of replicas.",
@@ -176,7 +185,12 @@ public final class ClusterColumns {
 
     public static List<PrinterColumn> leases() {
         return List.of(
-                NAME, text("Holder", "Identity of the lease holder.", o -> o.text("spec", "holderIdentity")), AGE);
+                NAME,
+                text(
+                        "Holder",
+                        "Identity of the lease holder.",
+                        o -> o.text("spec", "holderIdentity")),
+                AGE);
     }
 
     public static List<PrinterColumn> priorityClasses() {
@@ -236,8 +250,9 @@ public final class ClusterColumns {
     }
 
     /**
- * Formats {@code resource: used/hard} for the quota's {@code limits.*} entries if {@code limits} is true, or else for all other entries.
- */
+     * Formats {@code resource: used/hard} for the quota's {@code limits.*} entries if {@code
+     * limits} is true, or else for all other entries.
+     */
     static String quotaUsage(Document quota, boolean limits) {
         List<String> parts = new ArrayList<>();
         TreeMap<String, String> hard = new TreeMap<>(quota.textMap("status", "hard"));

@@ -13,7 +13,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The printer column functions for cells that JSONPath cannot express. A bundled CRD refers to one by name in a column's {@code function} field.
+ * The printer column functions for cells that JSONPath cannot express. A bundled CRD refers to one
+ * by name in a column's {@code function} field.
  */
 public final class CrdColumnFunctions {
     private static final Map<String, PrinterColumn.CellFunction> BY_NAME =
@@ -30,16 +31,16 @@ public final class CrdColumnFunctions {
                     text("placementClusters", CrdColumnFunctions::placementClusters),
                     text("placementReady", CrdColumnFunctions::placementReady),
                     text("serviceReady", CrdColumnFunctions::readyEndpoints),
-                    text("serviceGateways", o -> TableCells.formatList(o.at("spec", "gatewayAddresses"))),
+                    text(
+                            "serviceGateways",
+                            o -> TableCells.formatList(o.at("spec", "gatewayAddresses"))),
                     text("protectedLag", CrdColumnFunctions::replicationLag),
                     text("importIps", o -> TableCells.formatList(o.at("spec", "ips"))),
                     text("importClusters", CrdColumnFunctions::importClusters));
 
     private CrdColumnFunctions() {}
 
-    /**
- * Returns the function with the given name, if it exists.
- */
+    /** Returns the function with the given name, if it exists. */
     public static Optional<PrinterColumn.CellFunction> byName(String name) {
         return Optional.ofNullable(BY_NAME.get(name));
     }
@@ -63,8 +64,8 @@ public final class CrdColumnFunctions {
     }
 
     /**
- * Formats the member's lowest median latency and its target, such as {@code 11.3ms gcp-london}.
- */
+     * Formats the member's lowest median latency and its target, such as {@code 11.3ms gcp-london}.
+     */
     private static String nearestCluster(Document member) {
         String nearestName = "";
         double lowestMillis = Double.MAX_VALUE;
@@ -75,12 +76,12 @@ public final class CrdColumnFunctions {
                 nearestName = sample.path("to").asText();
             }
         }
-        return nearestName.isEmpty() ? TableCells.NONE : String.format(Locale.ROOT, "%.1fms %s", lowestMillis, nearestName);
+        return nearestName.isEmpty()
+                ? TableCells.NONE
+                : String.format(Locale.ROOT, "%.1fms %s", lowestMillis, nearestName);
     }
 
-    /**
- * Formats the policy's resource selectors, such as {@code Deployment/web,Service}.
- */
+    /** Formats the policy's resource selectors, such as {@code Deployment/web,Service}. */
     private static String selectedResources(Document policy) {
         return TableCells.orNone(
                 TableCells.join(
@@ -107,8 +108,9 @@ public final class CrdColumnFunctions {
     }
 
     /**
- * Formats replicas per cluster, such as {@code aws-frankfurt=2,gcp-london=1}, or only the cluster names for an object without replicas.
- */
+     * Formats replicas per cluster, such as {@code aws-frankfurt=2,gcp-london=1}, or only the
+     * cluster names for an object without replicas.
+     */
     private static String placementClusters(Document placement) {
         boolean hasReplicas = placement.at("spec", "replicas").asInt() > 0;
         return TableCells.orNone(
@@ -123,8 +125,8 @@ public final class CrdColumnFunctions {
     }
 
     /**
- * Formats ready/desired replicas, or applied/selected clusters for an object without replicas.
- */
+     * Formats ready/desired replicas, or applied/selected clusters for an object without replicas.
+     */
     private static String placementReady(Document placement) {
         int desired = placement.at("spec", "replicas").asInt();
         int ready = 0;
@@ -140,8 +142,9 @@ public final class CrdColumnFunctions {
     }
 
     /**
- * Returns the desired replicas across all clusters. In Duplicate mode, every cluster runs the requested number.
- */
+     * Returns the desired replicas across all clusters. In Duplicate mode, every cluster runs the
+     * requested number.
+     */
     private static int desiredTotal(Document placement, int requested) {
         int total = placement.at("status", "unplaced").asInt();
         for (JsonNode share : placement.at("spec", "clusters")) {
@@ -151,8 +154,8 @@ public final class CrdColumnFunctions {
     }
 
     /**
- * Formats the usage of each per-cluster limit, such as {@code aws-frankfurt: requests.cpu 2/4}.
- */
+     * Formats the usage of each per-cluster limit, such as {@code aws-frankfurt: requests.cpu 2/4}.
+     */
     private static String quotaClusters(Document quota) {
         return TableCells.orNone(
                 TableCells.join(
@@ -183,9 +186,7 @@ public final class CrdColumnFunctions {
         return ready + "/" + service.items("spec", "endpoints").size();
     }
 
-    /**
- * Formats the lag of each volume replica, such as {@code gcp-london=12s}.
- */
+    /** Formats the lag of each volume replica, such as {@code gcp-london=12s}. */
     private static String replicationLag(Document application) {
         return TableCells.orNone(
                 TableCells.join(

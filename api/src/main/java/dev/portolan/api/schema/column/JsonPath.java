@@ -9,7 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The subset of JSONPath that CRD printer columns use: fields ({@code .a.b}, {@code .a['b.c']}), indexes ({@code [0]}, {@code [-1]}), wildcards ({@code [*]}) and equality filters ({@code [?(@.type=="Ready")]}).
+ * The subset of JSONPath that CRD printer columns use: fields ({@code .a.b}, {@code .a['b.c']}),
+ * indexes ({@code [0]}, {@code [-1]}), wildcards ({@code [*]}) and equality filters ({@code
+ * [?(@.type=="Ready")]}).
+ *
  * @see <a href="https://kubernetes.io/docs/reference/kubectl/jsonpath/">JSONPath support</a>
  */
 public final class JsonPath {
@@ -36,9 +39,10 @@ public final class JsonPath {
     }
 
     /**
- * Parses a path.
- * @throws IllegalArgumentException if it is malformed or uses unsupported syntax
- */
+     * Parses a path.
+     *
+     * @throws IllegalArgumentException if it is malformed or uses unsupported syntax
+     */
     public static JsonPath parse(String text) {
         String path =
                 text.startsWith("{") && text.endsWith("}")
@@ -77,16 +81,12 @@ public final class JsonPath {
         return new Step.EqualityFilter(parse(matcher.group("left").trim()), matcher.group("right"));
     }
 
-    /**
- * Returns the first non-null match.
- */
+    /** Returns the first non-null match. */
     public Optional<JsonNode> first(JsonNode root) {
         return all(root).stream().findFirst();
     }
 
-    /**
- * Returns all non-null matches in document order.
- */
+    /** Returns all non-null matches in document order. */
     public List<JsonNode> all(JsonNode root) {
         List<JsonNode> nodes = List.of(root);
         for (Step step : steps) {

@@ -13,9 +13,7 @@ import dev.portolan.model.resource.Document;
 
 import java.util.List;
 
-/**
- * The printer columns of Services, endpoints, Ingresses and NetworkPolicies.
- */
+/** The printer columns of Services, endpoints, Ingresses and NetworkPolicies. */
 public final class NetworkColumns {
     private NetworkColumns() {}
 
@@ -61,14 +59,20 @@ public final class NetworkColumns {
                                 orUnset(
                                         join(
                                                 o.at("endpoints"),
-                                                endpoint -> join(endpoint.path("addresses"), JsonNode::asText)))),
+                                                endpoint ->
+                                                        join(
+                                                                endpoint.path("addresses"),
+                                                                JsonNode::asText)))),
                 AGE);
     }
 
     public static List<PrinterColumn> ingresses() {
         return List.of(
                 NAME,
-                text("Class", "Name of the IngressClass.", o -> orNone(o.text("spec", "ingressClassName"))),
+                text(
+                        "Class",
+                        "Name of the IngressClass.",
+                        o -> orNone(o.text("spec", "ingressClassName"))),
                 text("Hosts", "Host names in the rules.", NetworkColumns::hosts),
                 text("Address", "Load balancer addresses.", o -> ingressAddresses(o)),
                 text("Ports", "Exposed ports.", o -> o.has("spec", "tls") ? "80, 443" : "80"),
@@ -78,7 +82,10 @@ public final class NetworkColumns {
     public static List<PrinterColumn> ingressClasses() {
         return List.of(
                 NAME,
-                text("Controller", "Controller that implements the class.", o -> o.text("spec", "controller")),
+                text(
+                        "Controller",
+                        "Controller that implements the class.",
+                        o -> o.text("spec", "controller")),
                 text(
                         "Parameters",
                         "Name of the parameters object.",

@@ -14,9 +14,7 @@ import dev.portolan.model.resource.Document;
 import java.time.Instant;
 import java.util.List;
 
-/**
- * The printer columns of Pods and Nodes.
- */
+/** The printer columns of Pods and Nodes. */
 public final class PodColumns {
     private static final String ROLE_LABEL_PREFIX = "node-role.kubernetes.io/";
 
@@ -41,20 +39,23 @@ public final class PodColumns {
                         "Nominated Node",
                         "Node nominated by preemption.",
                         o -> orNone(o.text("status", "nominatedNodeName"))),
-                wide("Readiness Gates", "Passing readiness gates out of the total.", PodColumns::readinessGates));
+                wide(
+                        "Readiness Gates",
+                        "Passing readiness gates out of the total.",
+                        PodColumns::readinessGates));
     }
 
     public static List<PrinterColumn> nodes() {
         return List.of(
                 NAME,
-                text("Status", "Whether the node is ready and schedulable.", PodColumns::nodeStatus),
+                text(
+                        "Status",
+                        "Whether the node is ready and schedulable.",
+                        PodColumns::nodeStatus),
                 text("Roles", "Roles of the node.", PodColumns::roles),
                 AGE,
                 text("Version", "The kubelet's version.", o -> nodeInfo(o, "kubeletVersion")),
-                wide(
-                        "Internal-IP",
-                        "Internal IP address.",
-                        o -> address(o, "InternalIP")),
+                wide("Internal-IP", "Internal IP address.", o -> address(o, "InternalIP")),
                 wide("External-IP", "External IP address.", o -> address(o, "ExternalIP")),
                 wide("OS-Image", "Operating system image.", o -> nodeInfo(o, "osImage")),
                 wide("Kernel-Version", "Kernel version.", o -> nodeInfo(o, "kernelVersion")),
@@ -99,7 +100,8 @@ public final class PodColumns {
         String lastFinishedAt = "";
         for (JsonNode container : pod.at("status", "containerStatuses")) {
             restarts += container.path("restartCount").asLong();
-            String finishedAt = container.path("lastState").path("terminated").path("finishedAt").asText();
+            String finishedAt =
+                    container.path("lastState").path("terminated").path("finishedAt").asText();
             // RFC 3339 timestamps in UTC sort lexicographically.
             lastFinishedAt = finishedAt.compareTo(lastFinishedAt) > 0 ? finishedAt : lastFinishedAt;
         }

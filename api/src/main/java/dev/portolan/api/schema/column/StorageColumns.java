@@ -13,11 +13,10 @@ import dev.portolan.model.resource.Document;
 
 import java.util.List;
 
-/**
- * The printer columns of PersistentVolumes, PersistentVolumeClaims and StorageClasses.
- */
+/** The printer columns of PersistentVolumes, PersistentVolumeClaims and StorageClasses. */
 public final class StorageColumns {
-    private static final String DEFAULT_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class";
+    private static final String DEFAULT_CLASS_ANNOTATION =
+            "storageclass.kubernetes.io/is-default-class";
 
     private StorageColumns() {}
 
@@ -25,11 +24,11 @@ public final class StorageColumns {
         return List.of(
                 NAME,
                 text("Status", "Phase of the claim.", StorageColumns::phase),
+                text("Volume", "Name of the bound volume.", o -> o.text("spec", "volumeName")),
                 text(
-                        "Volume",
-                        "Name of the bound volume.",
-                        o -> o.text("spec", "volumeName")),
-                text("Capacity", "Capacity of the bound volume.", o -> o.text("status", "capacity", "storage")),
+                        "Capacity",
+                        "Capacity of the bound volume.",
+                        o -> o.text("status", "capacity", "storage")),
                 text(
                         "Access Modes",
                         "Access modes of the bound volume.",
@@ -49,7 +48,10 @@ public final class StorageColumns {
     public static List<PrinterColumn> volumes() {
         return List.of(
                 NAME,
-                text("Capacity", "Capacity of the volume.", o -> o.text("spec", "capacity", "storage")),
+                text(
+                        "Capacity",
+                        "Capacity of the volume.",
+                        o -> o.text("spec", "capacity", "storage")),
                 text(
                         "Access Modes",
                         "Access modes of the volume.",
@@ -60,7 +62,10 @@ public final class StorageColumns {
                         o -> o.text("spec", "persistentVolumeReclaimPolicy")),
                 text("Status", "Phase of the volume.", StorageColumns::phase),
                 text("Claim", "Name of the bound claim.", StorageColumns::claim),
-                text("StorageClass", "StorageClass of the volume.", o -> o.text("spec", "storageClassName")),
+                text(
+                        "StorageClass",
+                        "StorageClass of the volume.",
+                        o -> o.text("spec", "storageClassName")),
                 text(
                         "VolumeAttributesClass",
                         "VolumeAttributesClass of the volume.",
@@ -79,7 +84,10 @@ public final class StorageColumns {
                         0,
                         "Name of the class, marked if it is the default.",
                         (object, now) -> TextNode.valueOf(className(object))),
-                text("Provisioner", "Provisioner that creates the volumes.", o -> o.text("provisioner")),
+                text(
+                        "Provisioner",
+                        "Provisioner that creates the volumes.",
+                        o -> o.text("provisioner")),
                 text(
                         "ReclaimPolicy",
                         "Action taken when a volume is released.",

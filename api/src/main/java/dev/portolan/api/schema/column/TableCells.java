@@ -19,7 +19,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Factories for printer columns, and formatters that print ages, lists and selectors as kubectl does.
+ * Factories for printer columns, and formatters that print ages, lists and selectors as kubectl
+ * does.
  */
 public final class TableCells {
     public static final PrinterColumn NAME =
@@ -45,8 +46,9 @@ public final class TableCells {
     private TableCells() {}
 
     /**
- * Returns the time since a timestamp, such as {@code 3d4h}, or {@code <unknown>} if the timestamp is invalid.
- */
+     * Returns the time since a timestamp, such as {@code 3d4h}, or {@code <unknown>} if the
+     * timestamp is invalid.
+     */
     public static JsonNode age(JsonNode time, Instant now) {
         if (!time.isTextual()) {
             return TextNode.valueOf(UNKNOWN);
@@ -60,8 +62,8 @@ public final class TableCells {
     }
 
     /**
- * Formats a duration in at most two units, as kubectl prints ages: {@code 45s}, {@code 5m30s}.
- */
+     * Formats a duration in at most two units, as kubectl prints ages: {@code 45s}, {@code 5m30s}.
+     */
     public static String formatDuration(Duration duration) {
         long seconds = duration.toSeconds();
         if (seconds < -1) {
@@ -98,9 +100,7 @@ public final class TableCells {
         return small == 0 ? large + unit : large + unit + small + smallUnit;
     }
 
-    /**
- * Returns a string column.
- */
+    /** Returns a string column. */
     static PrinterColumn text(String name, String description, Function<Document, String> value) {
         return new PrinterColumn(
                 name,
@@ -111,9 +111,7 @@ public final class TableCells {
                 (object, now) -> TextNode.valueOf(value.apply(object)));
     }
 
-    /**
- * Returns a string column that is shown only with {@code -o wide}.
- */
+    /** Returns a string column that is shown only with {@code -o wide}. */
     static PrinterColumn wide(String name, String description, Function<Document, String> value) {
         return new PrinterColumn(
                 name,
@@ -124,9 +122,7 @@ public final class TableCells {
                 (object, now) -> TextNode.valueOf(value.apply(object)));
     }
 
-    /**
- * Returns an integer column.
- */
+    /** Returns an integer column. */
     static PrinterColumn number(String name, String description, ToLongFunction<Document> value) {
         return new PrinterColumn(
                 name,
@@ -141,9 +137,7 @@ public final class TableCells {
         return value == (int) value ? IntNode.valueOf((int) value) : LongNode.valueOf(value);
     }
 
-    /**
- * Returns a column that shows the time elapsed since a timestamp in the object.
- */
+    /** Returns a column that shows the time elapsed since a timestamp in the object. */
     static PrinterColumn since(
             String name, int priority, String description, Function<Document, JsonNode> time) {
         return new PrinterColumn(
@@ -158,16 +152,12 @@ public final class TableCells {
                 });
     }
 
-    /**
- * Returns the text, or {@code <none>} if it is empty.
- */
+    /** Returns the text, or {@code <none>} if it is empty. */
     static String orNone(String text) {
         return text.isEmpty() ? NONE : text;
     }
 
-    /**
- * Joins the values with commas, or returns {@code <none>}.
- */
+    /** Joins the values with commas, or returns {@code <none>}. */
     static String formatList(JsonNode values) {
         return orNone(join(values, JsonNode::asText));
     }
@@ -180,9 +170,7 @@ public final class TableCells {
         return joined.toString();
     }
 
-    /**
- * Formats a map as {@code key=value,...}, sorted by key.
- */
+    /** Formats a map as {@code key=value,...}, sorted by key. */
     static String formatMap(JsonNode map) {
         Map<String, String> entries = new TreeMap<>();
         map.properties().forEach(entry -> entries.put(entry.getKey(), entry.getValue().asText()));
@@ -192,9 +180,7 @@ public final class TableCells {
                         .collect(Collectors.joining(",")));
     }
 
-    /**
- * Formats a label selector in the syntax of {@code kubectl -l}.
- */
+    /** Formats a label selector in the syntax of {@code kubectl -l}. */
     static String formatSelector(JsonNode selector) {
         String labels = formatMap(selector.path("matchLabels"));
         String expressions = join(selector.path("matchExpressions"), TableCells::formatExpression);
@@ -216,9 +202,7 @@ public final class TableCells {
         };
     }
 
-    /**
- * Returns the status of a condition, or an empty string if the object does not have it.
- */
+    /** Returns the status of a condition, or an empty string if the object does not have it. */
     static String conditionStatus(Document object, String type) {
         for (JsonNode condition : object.at("status", "conditions")) {
             if (condition.path("type").asText().equals(type)) {

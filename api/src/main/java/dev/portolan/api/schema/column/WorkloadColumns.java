@@ -2,9 +2,9 @@ package dev.portolan.api.schema.column;
 
 import static dev.portolan.api.schema.column.TableCells.AGE;
 import static dev.portolan.api.schema.column.TableCells.NAME;
+import static dev.portolan.api.schema.column.TableCells.formatSelector;
 import static dev.portolan.api.schema.column.TableCells.join;
 import static dev.portolan.api.schema.column.TableCells.number;
-import static dev.portolan.api.schema.column.TableCells.formatSelector;
 import static dev.portolan.api.schema.column.TableCells.since;
 import static dev.portolan.api.schema.column.TableCells.text;
 import static dev.portolan.api.schema.column.TableCells.wide;
@@ -21,9 +21,7 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The printer columns of Deployments, StatefulSets, Jobs and the other workload kinds.
- */
+/** The printer columns of Deployments, StatefulSets, Jobs and the other workload kinds. */
 public final class WorkloadColumns {
     private static final PrinterColumn CONTAINERS =
             wide(
@@ -120,7 +118,9 @@ public final class WorkloadColumns {
                 text(
                         "Node Selector",
                         "Labels that nodes must have.",
-                        o -> TableCells.formatMap(o.at("spec", "template", "spec", "nodeSelector"))),
+                        o ->
+                                TableCells.formatMap(
+                                        o.at("spec", "template", "spec", "nodeSelector"))),
                 AGE,
                 CONTAINERS,
                 IMAGES,
@@ -160,7 +160,10 @@ public final class WorkloadColumns {
                         "Suspend",
                         "Whether new jobs are suspended.",
                         o -> o.at("spec", "suspend").asBoolean() ? "True" : "False"),
-                number("Active", "Number of running jobs.", o -> o.items("status", "active").size()),
+                number(
+                        "Active",
+                        "Number of running jobs.",
+                        o -> o.items("status", "active").size()),
                 since(
                         "Last Schedule",
                         0,
@@ -174,7 +177,10 @@ public final class WorkloadColumns {
                 wide(
                         "Images",
                         "Images referenced by each container.",
-                        o -> join(cronContainers(o), container -> container.path("image").asText())));
+                        o ->
+                                join(
+                                        cronContainers(o),
+                                        container -> container.path("image").asText())));
     }
 
     private static JsonNode cronContainers(Document object) {
@@ -183,7 +189,8 @@ public final class WorkloadColumns {
 
     private static String containers(Document object, String field) {
         return join(
-                object.at("spec", "template", "spec", "containers"), container -> container.path(field).asText());
+                object.at("spec", "template", "spec", "containers"),
+                container -> container.path(field).asText());
     }
 
     private static long replicas(Document object) {
@@ -195,7 +202,9 @@ public final class WorkloadColumns {
     }
 
     private static String ready(Document object, String desiredField) {
-        return statusCount(object, "readyReplicas") + "/" + object.at("spec", desiredField).asLong(1);
+        return statusCount(object, "readyReplicas")
+                + "/"
+                + object.at("spec", desiredField).asLong(1);
     }
 
     private static String completions(Document job) {
@@ -218,7 +227,9 @@ public final class WorkloadColumns {
         if (job.has("metadata", "deletionTimestamp")) {
             return "Terminating";
         }
-        return TableCells.conditionStatus(job, "Suspended").equals("True") ? "Suspended" : "Running";
+        return TableCells.conditionStatus(job, "Suspended").equals("True")
+                ? "Suspended"
+                : "Running";
     }
 
     private static JsonNode jobDuration(Document job, Instant now) {

@@ -1,5 +1,6 @@
 /**
- * The printer columns of {@code kubectl get}. Each cell is a pure function of an object and the current time.
+ * The printer columns of {@code kubectl get}. Each cell is a pure function of an object and the
+ * current time.
  */
 @NullMarked
 package dev.portolan.api.schema.column;

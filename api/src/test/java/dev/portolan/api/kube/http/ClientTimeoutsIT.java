@@ -3,11 +3,11 @@ package dev.portolan.api.kube.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.api.listener.ServingEndpoint;
-import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;
 import dev.portolan.api.kube.protocol.ApiResponse;
+import dev.portolan.api.listener.HttpsListener;
+import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
 
@@ -39,7 +39,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Tests the timeouts for slow clients. Each test shortens one, and the server sends an endless list, so only that timeout can end the request.
+ * Tests the timeouts for slow clients. Each test shortens one, and the server sends an endless
+ * list, so only that timeout can end the request.
  */
 @Timeout(60)
 class ClientTimeoutsIT {
@@ -94,7 +95,8 @@ class ClientTimeoutsIT {
         ServingEndpoint endpoint = ServingEndpoint.of("127.0.0.1", 0, AUTHORITY);
         var admin = new UserIdentity("admin", List.of(UserIdentity.ADMINISTRATORS));
         var endless =
-                new ApiResponse.Chunked(List.of(), Stream.generate(() -> new byte[64 << 10]).iterator());
+                new ApiResponse.Chunked(
+                        List.of(), Stream.generate(() -> new byte[64 << 10]).iterator());
         HttpsListener listener =
                 HttpsListener.open(
                         vertx,

@@ -45,7 +45,8 @@ class ProtobufBodyTest {
                                                                         .setHostNetwork(false)
                                                                         .setAutomountServiceAccountToken(
                                                                                 false)
-                                                                        .addVolumes(scratchVolume()))))
+                                                                        .addVolumes(
+                                                                                scratchVolume()))))
                         .build();
 
         assertThat(ProtobufBody.decode(body("apps/v1", "Deployment", deployment)))

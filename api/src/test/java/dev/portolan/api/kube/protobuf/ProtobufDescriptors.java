@@ -30,7 +30,8 @@ import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The generator of the descriptor set that {@link ProtobufKinds} loads. The descriptors come from the Kubernetes Java client.
+ * The generator of the descriptor set that {@link ProtobufKinds} loads. The descriptors come from
+ * the Kubernetes Java client.
  */
 final class ProtobufDescriptors {
     private static final List<FileDescriptor> INCLUDED_FILES =
@@ -54,18 +55,14 @@ final class ProtobufDescriptors {
 
     private ProtobufDescriptors() {}
 
-    /**
- * Writes the gzipped descriptor set to the path in the first argument.
- */
+    /** Writes the gzipped descriptor set to the path in the first argument. */
     public static void main(String[] args) throws IOException {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(args[0])))) {
             generate().writeTo(out);
         }
     }
 
-    /**
- * Returns the included files, each after the files that it imports.
- */
+    /** Returns the included files, each after the files that it imports. */
     static FileDescriptorSet generate() {
         Set<FileDescriptor> ordered = new LinkedHashSet<>();
         INCLUDED_FILES.forEach(file -> addWithDependencies(file, ordered));

@@ -45,7 +45,8 @@ class WatchFilterTest {
                         new Revision(2),
                         object(tierNow),
                         Optional.ofNullable(tierBefore).map(WatchFilterTest::object));
-        assertThat(WatchFilter.eventTypeFor(EDGE, event)).isEqualTo(Optional.ofNullable(expectedType));
+        assertThat(WatchFilter.eventTypeFor(EDGE, event))
+                .isEqualTo(Optional.ofNullable(expectedType));
         assertThat(WatchFilter.eventTypeFor(ListSelector.EVERYTHING, event)).contains(type);
     }
 

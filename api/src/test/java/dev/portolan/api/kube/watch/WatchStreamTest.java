@@ -3,8 +3,8 @@ package dev.portolan.api.kube.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.SystemObjectInitializer;
-import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.ApiRequest;
+import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.WatchEventSource;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
@@ -57,9 +57,7 @@ class WatchStreamTest {
         assertThat(events.getLast().text("object", "code")).isEqualTo("410");
     }
 
-    /**
- * A client that takes three minutes to read each event, and disconnects after three events.
- */
+    /** A client that takes three minutes to read each event, and disconnects after three events. */
     private final class SlowClient implements WatchEventSource.Sink {
         @Override
         public boolean send(Supplier<Optional<byte[]>> encoder) {

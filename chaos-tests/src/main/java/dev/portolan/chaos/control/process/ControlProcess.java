@@ -22,9 +22,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The main class of a node under test. Runs a control node and its {@link LineProtocolServer} until standard input closes, which happens when the parent process exits. A node that refuses to start logs {@code node=refused cause="..."}, and one that halts logs {@code node=halted cause="..."}.
- * 
- * <p>Arguments: the node name; the data directory; the {@code HOST:PORT} for clients; an {@link LogEngine}; {@code found} (bootstrap) or {@code join}; the membership as {@code NAME=HOST:PORT,...}; and, in the same format, addresses to dial instead of those in the membership.
+ * The main class of a node under test. Runs a control node and its {@link LineProtocolServer} until
+ * standard input closes, which happens when the parent process exits. A node that refuses to start
+ * logs {@code node=refused cause="..."}, and one that halts logs {@code node=halted cause="..."}.
+ *
+ * <p>Arguments: the node name; the data directory; the {@code HOST:PORT} for clients; an {@link
+ * LogEngine}; {@code found} (bootstrap) or {@code join}; the membership as {@code
+ * NAME=HOST:PORT,...}; and, in the same format, addresses to dial instead of those in the
+ * membership.
  */
 public final class ControlProcess {
     private static final Logger LOG = LoggerFactory.getLogger(ControlProcess.class);
@@ -46,7 +51,9 @@ public final class ControlProcess {
         String[] clientAddress = arguments[2].split(":");
         ServerSocket listener =
                 new ServerSocket(
-                        Integer.parseInt(clientAddress[1]), LISTEN_BACKLOG, InetAddress.getByName(clientAddress[0]));
+                        Integer.parseInt(clientAddress[1]),
+                        LISTEN_BACKLOG,
+                        InetAddress.getByName(clientAddress[0]));
         Thread.ofVirtual().name("line-protocol").start(new LineProtocolServer(node, listener));
         while (System.in.read() >= 0) {
             // The parent sends no input. Wait for EOF.
@@ -77,8 +84,9 @@ public final class ControlProcess {
     }
 
     /**
- * Opens the certificate authority that all nodes share. The parent creates it beside their data directories before it starts them.
- */
+     * Opens the certificate authority that all nodes share. The parent creates it beside their data
+     * directories before it starts them.
+     */
     public static CertificateAuthority certificateAuthority(Path pki) {
         return CertificateAuthority.loadOrCreate(pki, "chaos", InstantSource.system());
     }

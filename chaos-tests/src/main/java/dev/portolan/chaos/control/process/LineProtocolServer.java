@@ -31,8 +31,10 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * Exposes a control node to test clients over TCP. A request is one line of space-separated words, and so is its response, except that {@code dump} sends many lines and a final {@code end}. Values contain no spaces. Requests on one connection are handled in order.
- * 
+ * Exposes a control node to test clients over TCP. A request is one line of space-separated words,
+ * and so is its response, except that {@code dump} sends many lines and a final {@code end}. Values
+ * contain no spaces. Requests on one connection are handled in order.
+ *
  * <pre>
  * read KEY                     found REVISION VALUE | none
  * create KEY VALUE             written REVISION | exists
@@ -49,7 +51,7 @@ import java.util.zip.CheckedOutputStream;
  * transfer NAME                done NAME | refused REASON MESSAGE
  * gauge                        MEMORY THREADS FILES
  * </pre>
- * 
+ *
  * Any request may also return {@code failed REASON}, with a reason of {@link StoreException}.
  */
 final class LineProtocolServer implements Runnable {
@@ -109,7 +111,8 @@ final class LineProtocolServer implements Runnable {
                                 Write.update(
                                         key(words[1]), value(words[2]), Revision.parse(words[3])));
                 case "dump" -> dump();
-                case "term" -> node.leadership().leaderTerm().map(Term::value).orElse(0L).toString();
+                case "term" ->
+                        node.leadership().leaderTerm().map(Term::value).orElse(0L).toString();
                 case "status" -> status();
                 case "ready" -> {
                     node.awaitReady(Duration.ofMillis(Long.parseLong(words[1])));

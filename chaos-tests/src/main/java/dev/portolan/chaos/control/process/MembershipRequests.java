@@ -11,12 +11,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Handlers for the membership requests of the {@link LineProtocolServer}. Each returns the response line.
+ * Handlers for the membership requests of the {@link LineProtocolServer}. Each returns the response
+ * line.
  */
 record MembershipRequests(ControlCluster cluster) {
     /**
- * Returns {@code NAME:ROLE} for each node as the leader sees it, or {@code unknown} if the leader's view is unavailable.
- */
+     * Returns {@code NAME:ROLE} for each node as the leader sees it, or {@code unknown} if the
+     * leader's view is unavailable.
+     */
     String nodes() {
         ControlCluster.View view = cluster.nodes();
         return view.isFromLeader()

@@ -5,15 +5,15 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 
-/**
- * Measures this process's resource usage for the soak test.
- */
+/** Measures this process's resource usage for the soak test. */
 final class ResourceGauge {
     private ResourceGauge() {}
 
     /**
- * Returns three space-separated numbers: the bytes of heap and buffer pools in use after a garbage collection, the thread count, and the open file count ({@code 0} if the platform does not report it).
- */
+     * Returns three space-separated numbers: the bytes of heap and buffer pools in use after a
+     * garbage collection, the thread count, and the open file count ({@code 0} if the platform does
+     * not report it).
+     */
     static String read() {
         System.gc();
         long memoryBytes = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
@@ -25,6 +25,10 @@ final class ResourceGauge {
                                 instanceof UnixOperatingSystemMXBean system
                         ? system.getOpenFileDescriptorCount()
                         : 0;
-        return memoryBytes + " " + ManagementFactory.getThreadMXBean().getThreadCount() + " " + openFiles;
+        return memoryBytes
+                + " "
+                + ManagementFactory.getThreadMXBean().getThreadCount()
+                + " "
+                + openFiles;
     }
 }

@@ -18,7 +18,9 @@ import io.atomix.protocols.raft.storage.log.entry.TimestampedEntry;
 import java.util.List;
 
 /**
- * The wire format of Atomix log entries. The log has one service and one operation, so the decoder supplies them locally. The same goes for the service configuration, which Atomix would deserialize with Kryo.
+ * The wire format of Atomix log entries. The log has one service and one operation, so the decoder
+ * supplies them locally. The same goes for the service configuration, which Atomix would
+ * deserialize with Kryo.
  */
 public final class AtomixEntryCodec {
     private static final int INITIALIZE = 1;
@@ -34,9 +36,7 @@ public final class AtomixEntryCodec {
                             ReadConsistency.LINEARIZABLE_LEASE,
                             ReadConsistency.LINEARIZABLE));
 
-    /**
- * The size of the header: type, term and timestamp.
- */
+    /** The size of the header: type, term and timestamp. */
     static final int MIN_ENTRY_BYTES = 1 + 2 * Long.BYTES;
 
     private final String serviceName;
@@ -44,10 +44,10 @@ public final class AtomixEntryCodec {
     private final OperationId writeOperation;
 
     /**
- * @param serviceName the name of the log's only service
- * @param configuration the service configuration in Atomix's serialized form
- * @param writeOperation the only operation written to the log
- */
+     * @param serviceName the name of the log's only service
+     * @param configuration the service configuration in Atomix's serialized form
+     * @param writeOperation the only operation written to the log
+     */
     public AtomixEntryCodec(String serviceName, byte[] configuration, OperationId writeOperation) {
         this.serviceName = serviceName;
         this.configuration = configuration.clone();
@@ -92,9 +92,7 @@ public final class AtomixEntryCodec {
                 out.writeLong(command.sequenceNumber());
                 out.writeBytes(command.operation().value());
             }
-            default ->
-                    throw new IllegalArgumentException(
-                            "unsupported log entry: " + entry);
+            default -> throw new IllegalArgumentException("unsupported log entry: " + entry);
         }
     }
 
@@ -104,7 +102,8 @@ public final class AtomixEntryCodec {
         long timestamp = in.readLong();
         return switch (type) {
             case INITIALIZE -> new InitializeEntry(term, timestamp);
-            case CONFIGURATION -> new ConfigurationEntry(term, timestamp, AtomixFields.readMembers(in));
+            case CONFIGURATION ->
+                    new ConfigurationEntry(term, timestamp, AtomixFields.readMembers(in));
             case OPEN_SESSION ->
                     new OpenSessionEntry(
                             term,
@@ -117,7 +116,12 @@ public final class AtomixEntryCodec {
                             in.readLong(),
                             in.readLong());
             case CLOSE_SESSION ->
-                    new CloseSessionEntry(term, timestamp, in.readNonNegativeLong(), in.readBoolean(), in.readBoolean());
+                    new CloseSessionEntry(
+                            term,
+                            timestamp,
+                            in.readNonNegativeLong(),
+                            in.readBoolean(),
+                            in.readBoolean());
             case KEEP_ALIVE -> readKeepAlive(in, term, timestamp);
             case COMMAND ->
                     new CommandEntry(

@@ -17,7 +17,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Codecs for the fields that several Atomix messages share: members, arrays of longs, and the response status.
+ * Codecs for the fields that several Atomix messages share: members, arrays of longs, and the
+ * response status.
  */
 final class AtomixFields {
     private static final EnumWireCodec<RaftMember.Type> MEMBER_TYPES =
@@ -43,9 +44,7 @@ final class AtomixFields {
                             RaftError.Type.CONFIGURATION_ERROR,
                             RaftError.Type.UNAVAILABLE));
 
-    /**
- * The size of a member with an empty name: name length, type and timestamp.
- */
+    /** The size of a member with an empty name: name length, type and timestamp. */
     private static final int MIN_MEMBER_BYTES = Short.BYTES + 1 + Long.BYTES + Integer.BYTES;
 
     private static final int MAX_MEMBERS = 64;
@@ -53,9 +52,10 @@ final class AtomixFields {
     private AtomixFields() {}
 
     /**
- * The status that starts every response.
- * @param error the failure, if Atomix reported one
- */
+     * The status that starts every response.
+     *
+     * @param error the failure, if Atomix reported one
+     */
     record ResponseStatus(RaftResponse.Status status, @Nullable RaftError error) {
         static ResponseStatus of(RaftResponse response) {
             return new ResponseStatus(response.status(), response.error());
@@ -104,12 +104,12 @@ final class AtomixFields {
 
     static RaftMember readMember(WireReader in) {
         return new DefaultRaftMember(
-                readMemberId(in), MEMBER_TYPES.read(in), Instant.ofEpochSecond(in.readLong(), in.readInt()));
+                readMemberId(in),
+                MEMBER_TYPES.read(in),
+                Instant.ofEpochSecond(in.readLong(), in.readInt()));
     }
 
-    /**
- * Writes a list of members; null is written as an empty list.
- */
+    /** Writes a list of members; null is written as an empty list. */
     static void writeMembers(WireWriter out, @Nullable Collection<RaftMember> members) {
         Collection<RaftMember> membersOrEmpty = members == null ? List.of() : members;
         out.writeInt(membersOrEmpty.size());

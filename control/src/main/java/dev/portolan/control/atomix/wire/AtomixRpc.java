@@ -4,6 +4,7 @@ import dev.portolan.control.peer.MessageKind;
 import dev.portolan.control.peer.WireCodec;
 
 /**
- * One Atomix Raft RPC: its message kind on the peer transport, and the codecs of its request and reply.
+ * One Atomix Raft RPC: its message kind on the peer transport, and the codecs of its request and
+ * reply.
  */
 public record AtomixRpc<Q, R>(MessageKind kind, WireCodec<Q> request, WireCodec<R> reply) {}

@@ -40,12 +40,11 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The RPCs between Atomix servers, each with its wire code, size limits and codecs. {@code POLL} is Atomix's name for PreVote.
+ * The RPCs between Atomix servers, each with its wire code, size limits and codecs. {@code POLL} is
+ * Atomix's name for PreVote.
  */
 public final class AtomixRpcs {
-    /**
- * The size limit of messages that carry neither entries nor snapshot data.
- */
+    /** The size limit of messages that carry neither entries nor snapshot data. */
     private static final int MAX_SMALL_MESSAGE_BYTES = 16 * 1024;
 
     public static final AtomixRpc<JoinRequest, JoinResponse> JOIN =
@@ -81,7 +80,11 @@ public final class AtomixRpcs {
                         out.writeLong(request.index());
                         out.writeLong(request.term());
                     },
-                    in -> new ReconfigureRequest(AtomixFields.readMember(in), in.readNonNegativeLong(), in.readNonNegativeLong()),
+                    in ->
+                            new ReconfigureRequest(
+                                    AtomixFields.readMember(in),
+                                    in.readNonNegativeLong(),
+                                    in.readNonNegativeLong()),
                     AtomixRpcs::writeConfigurationResponse,
                     in -> readConfigurationResponse(in, ReconfigureResponse::new));
     public static final AtomixRpc<TransferRequest, TransferResponse> TRANSFER =
@@ -89,7 +92,10 @@ public final class AtomixRpcs {
                     6,
                     "transfer",
                     (out, request) -> AtomixFields.writeMemberId(out, request.member()),
-                    in -> TransferRequest.builder().withMember(AtomixFields.readMemberId(in)).build(),
+                    in ->
+                            TransferRequest.builder()
+                                    .withMember(AtomixFields.readMemberId(in))
+                                    .build(),
                     AtomixRpcs::writeStatus,
                     in -> readStatusResponse(in, TransferResponse::new));
     public static final AtomixRpc<PollRequest, PollResponse> POLL =
@@ -102,7 +108,12 @@ public final class AtomixRpcs {
                         out.writeLong(request.lastLogIndex());
                         out.writeLong(request.lastLogTerm());
                     },
-                    in -> new PollRequest(in.readNonNegativeLong(), in.readString(), in.readNonNegativeLong(), in.readNonNegativeLong()),
+                    in ->
+                            new PollRequest(
+                                    in.readNonNegativeLong(),
+                                    in.readString(),
+                                    in.readNonNegativeLong(),
+                                    in.readNonNegativeLong()),
                     (out, reply) -> {
                         writeStatus(out, reply);
                         out.writeLong(reply.term());
@@ -123,7 +134,12 @@ public final class AtomixRpcs {
                         out.writeLong(request.lastLogIndex());
                         out.writeLong(request.lastLogTerm());
                     },
-                    in -> new VoteRequest(in.readNonNegativeLong(), in.readString(), in.readNonNegativeLong(), in.readNonNegativeLong()),
+                    in ->
+                            new VoteRequest(
+                                    in.readNonNegativeLong(),
+                                    in.readString(),
+                                    in.readNonNegativeLong(),
+                                    in.readNonNegativeLong()),
                     (out, reply) -> {
                         writeStatus(out, reply);
                         out.writeLong(reply.term());
@@ -139,9 +155,9 @@ public final class AtomixRpcs {
     private final AtomixRpc<AppendRequest, AppendResponse> append;
 
     /**
- * @param entries the codec for log entries
- * @param maxBulkBytes the size limit of a request with entries or a snapshot chunk
- */
+     * @param entries the codec for log entries
+     * @param maxBulkBytes the size limit of a request with entries or a snapshot chunk
+     */
     public AtomixRpcs(AtomixEntryCodec entries, int maxBulkBytes) {
         this.install =
                 new AtomixRpc<>(
@@ -190,7 +206,8 @@ public final class AtomixRpcs {
                 new WireCodec<>(name + " reply", writeReply, readReply));
     }
 
-    private static void writeAppend(WireWriter out, AppendRequest request, AtomixEntryCodec entryCodec) {
+    private static void writeAppend(
+            WireWriter out, AppendRequest request, AtomixEntryCodec entryCodec) {
         out.writeLong(request.term());
         AtomixFields.writeMemberId(out, request.leader());
         out.writeLong(request.prevLogIndex());
@@ -249,7 +266,8 @@ public final class AtomixRpcs {
             throw in.malformed("negative snapshot chunk offset " + offset);
         }
         boolean complete = in.readBoolean();
-        return new InstallRequest(term, leader, index, timestamp, version, offset, in.readBytes(), complete);
+        return new InstallRequest(
+                term, leader, index, timestamp, version, offset, in.readBytes(), complete);
     }
 
     private static void writeConfigure(WireWriter out, ConfigureRequest request) {
@@ -262,7 +280,11 @@ public final class AtomixRpcs {
 
     private static ConfigureRequest readConfigure(WireReader in) {
         return new ConfigureRequest(
-                in.readNonNegativeLong(), in.readString(), in.readNonNegativeLong(), in.readNonNegativeLong(), AtomixFields.readMembers(in));
+                in.readNonNegativeLong(),
+                in.readString(),
+                in.readNonNegativeLong(),
+                in.readNonNegativeLong(),
+                AtomixFields.readMembers(in));
     }
 
     private static void writeStatus(WireWriter out, RaftResponse reply) {
@@ -283,9 +305,7 @@ public final class AtomixRpcs {
         AtomixFields.writeMembers(out, reply.members());
     }
 
-    /**
- * The constructor shared by the responses to membership changes.
- */
+    /** The constructor shared by the responses to membership changes. */
     private interface ConfigurationResponseFactory<R> {
         R create(
                 RaftResponse.Status status,
@@ -296,7 +316,8 @@ public final class AtomixRpcs {
                 Collection<RaftMember> members);
     }
 
-    private static <R> R readConfigurationResponse(WireReader in, ConfigurationResponseFactory<R> factory) {
+    private static <R> R readConfigurationResponse(
+            WireReader in, ConfigurationResponseFactory<R> factory) {
         ResponseStatus header = ResponseStatus.read(in);
         return factory.create(
                 header.status(),

@@ -7,6 +7,7 @@ import java.util.List;
 
 /**
  * Encodes an enum with fixed one-byte codes, which stay the same if Atomix reorders its constants.
+ *
  * @param values the constants in code order, starting at code 1
  */
 record EnumWireCodec<E extends Enum<E>>(List<E> values) {

@@ -1,8 +1,8 @@
 package dev.portolan.scheduler.loop.batch;
 
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.quantity.ResourceVector;
 
 import java.util.ArrayList;
@@ -11,9 +11,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Improves the plans of a batch of new workloads, which are free to change because nothing runs yet. If some workloads are short of capacity, the batch is scheduled again with those first. Then each workload on a crowded cluster is reconsidered with all the others in place.
- * 
- * <p>Deterministic. Makes at most {@value #MAX_REORDERINGS} + 1 decisions per workload, and none if capacity is plentiful.
+ * Improves the plans of a batch of new workloads, which are free to change because nothing runs
+ * yet. If some workloads are short of capacity, the batch is scheduled again with those first. Then
+ * each workload on a crowded cluster is reconsidered with all the others in place.
+ *
+ * <p>Deterministic. Makes at most {@value #MAX_REORDERINGS} + 1 decisions per workload, and none if
+ * capacity is plentiful.
+ *
  * @param <K> the key of a workload
  */
 public final class BatchOptimizer<K> {
@@ -21,28 +25,23 @@ public final class BatchOptimizer<K> {
 
     private final TentativeSchedule<K> schedule;
 
-    /**
- * Uncommitted reservations that later decisions take into account.
- */
+    /** Uncommitted reservations that later decisions take into account. */
     public interface TentativeSchedule<K> {
-        /**
- * Returns a plan for a workload that currently has no reservation.
- */
+        /** Returns a plan for a workload that currently has no reservation. */
         Plan decide(K workload);
 
         void reserve(K workload, Plan plan);
 
         void unreserve(K workload);
 
-        /**
- * Returns true if a plan uses a cluster that is more than half full.
- */
+        /** Returns true if a plan uses a cluster that is more than half full. */
         boolean isCrowded(Plan plan);
     }
 
     /**
- * The cost of missing capacity, compared by unplaced replicas first and policy violations second.
- */
+     * The cost of missing capacity, compared by unplaced replicas first and policy violations
+     * second.
+     */
     private record Shortfall(long unplaced, long violations) {
         static Shortfall of(Iterable<Plan> plans) {
             long unplaced = 0;
@@ -55,7 +54,9 @@ public final class BatchOptimizer<K> {
         }
 
         boolean isLessThan(Shortfall other) {
-            return unplaced != other.unplaced ? unplaced < other.unplaced : violations < other.violations;
+            return unplaced != other.unplaced
+                    ? unplaced < other.unplaced
+                    : violations < other.violations;
         }
     }
 
@@ -63,9 +64,7 @@ public final class BatchOptimizer<K> {
         this.schedule = schedule;
     }
 
-    /**
- * Returns true if more than half of a cluster's CPU or memory is in use or reserved.
- */
+    /** Returns true if more than half of a cluster's CPU or memory is in use or reserved. */
     public static boolean isCrowded(MemberCluster member, ReservedCapacity reserved) {
         ResourceVector allocatable = member.status().allocatable();
         ResourceVector used = reserved.total().plus(member.status().foreign());
@@ -74,9 +73,10 @@ public final class BatchOptimizer<K> {
     }
 
     /**
- * Returns plans that are at least as good as the given ones, and leaves them reserved.
- * @param plans the currently reserved plans, in the order in which they were made
- */
+     * Returns plans that are at least as good as the given ones, and leaves them reserved.
+     *
+     * @param plans the currently reserved plans, in the order in which they were made
+     */
     public Map<K, Plan> improve(Map<K, Plan> plans) {
         Map<K, Plan> best = new LinkedHashMap<>(reorder(plans));
         for (Map.Entry<K, Plan> entry : best.entrySet()) {
@@ -111,8 +111,9 @@ public final class BatchOptimizer<K> {
     }
 
     /**
- * Returns an order that starts with the workloads that have a shortfall, or an empty list if all or none have one.
- */
+     * Returns an order that starts with the workloads that have a shortfall, or an empty list if
+     * all or none have one.
+     */
     private List<K> unsatisfiedFirst(Map<K, Plan> plans) {
         List<K> order = new ArrayList<>();
         List<K> satisfied = new ArrayList<>();
@@ -138,7 +139,10 @@ public final class BatchOptimizer<K> {
     private Plan reconsider(K workload, Plan before) {
         schedule.unreserve(workload);
         Plan plan = schedule.decide(workload);
-        Plan better = Shortfall.of(List.of(before)).isLessThan(Shortfall.of(List.of(plan))) ? before : plan;
+        Plan better =
+                Shortfall.of(List.of(before)).isLessThan(Shortfall.of(List.of(plan)))
+                        ? before
+                        : plan;
         schedule.reserve(workload, better);
         return better;
     }

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Orders the workloads of a batch for scheduling. Workloads with volumes come first and objects without pods last. In between, a service's backends precede its callers, so that callers can be placed near them; a call cycle is broken where the depth-first search enters it. Otherwise the largest CPU request goes first, because it has the fewest options. Pure.
+ * Orders the workloads of a batch for scheduling. Workloads with volumes come first and objects
+ * without pods last. In between, a service's backends precede its callers, so that callers can be
+ * placed near them; a call cycle is broken where the depth-first search enters it. Otherwise the
+ * largest CPU request goes first, because it has the fewest options. Pure.
  */
 public final class SchedulingOrder {
     private final Map<ResourceKey, Workload> batch = new LinkedHashMap<>();
@@ -31,7 +34,8 @@ public final class SchedulingOrder {
         this.batch.forEach((key, workload) ->
                 workload.serves()
                         .forEach(service ->
-                                backendsByService.computeIfAbsent(service, ref -> new ArrayList<>())
+                                backendsByService
+                                        .computeIfAbsent(service, ref -> new ArrayList<>())
                                         .add(key)));
     }
 

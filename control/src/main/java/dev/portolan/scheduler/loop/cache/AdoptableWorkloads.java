@@ -2,9 +2,9 @@ package dev.portolan.scheduler.loop.cache;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.WorkloadAdoption;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
@@ -24,7 +24,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The workloads that a previous, lost control cluster left running in the member clusters. Scheduling starts from their current locations, as if this federation had placed them, so that adoption moves no pod. Not thread-safe.
+ * The workloads that a previous, lost control cluster left running in the member clusters.
+ * Scheduling starts from their current locations, as if this federation had placed them, so that
+ * adoption moves no pod. Not thread-safe.
  */
 public final class AdoptableWorkloads {
     private static final String STATUS_FIELD = "adoptable";
@@ -42,7 +44,9 @@ public final class AdoptableWorkloads {
     }
 
     void put(MemberCluster member, Document object) {
-        member.status().adoptable().ifPresent(adoptable -> replicasByMember.put(member.name(), adoptable));
+        member.status()
+                .adoptable()
+                .ifPresent(adoptable -> replicasByMember.put(member.name(), adoptable));
         if (isAwaitingReport(object)) {
             awaitedMembers.add(member.name());
         }
@@ -78,7 +82,10 @@ public final class AdoptableWorkloads {
         Optional<Placement> existing = stored.map(object -> Placement.read(object.content()));
         Map<ClusterName, Placement.ClusterStatus> reports = new TreeMap<>();
         existing.ifPresent(placement ->
-                placement.status().clusters().forEach(report -> reports.put(report.cluster(), report)));
+                placement
+                        .status()
+                        .clusters()
+                        .forEach(report -> reports.put(report.cluster(), report)));
         for (ClusterReplicas copy : copies) {
             reports.put(
                     copy.cluster(),
@@ -89,7 +96,8 @@ public final class AdoptableWorkloads {
                             workload.request().times(copy.replicas()),
                             ""));
         }
-        boolean keepExisting = existing.filter(placement -> keepsDecision(placement, copies)).isPresent();
+        boolean keepExisting =
+                existing.filter(placement -> keepsDecision(placement, copies)).isPresent();
         WorkloadRef ref = workload.ref();
         ObjectNode root =
                 stored.filter(_ -> keepExisting)
@@ -115,7 +123,8 @@ public final class AdoptableWorkloads {
         WorkloadRef ref = workload.ref();
         List<ClusterReplicas> copies = new ArrayList<>();
         replicasByMember.forEach((member, workloads) -> {
-            Integer replicas = workloads.get(WorkloadAdoption.id(ref.namespace(), ref.kind(), ref.name()));
+            Integer replicas =
+                    workloads.get(WorkloadAdoption.id(ref.namespace(), ref.kind(), ref.name()));
             if (replicas != null) {
                 copies.add(
                         new ClusterReplicas(
@@ -127,12 +136,14 @@ public final class AdoptableWorkloads {
     }
 
     /**
- * Returns true if the stored decision has been applied in some cluster, or covers every adoptable copy.
- */
+     * Returns true if the stored decision has been applied in some cluster, or covers every
+     * adoptable copy.
+     */
     private static boolean keepsDecision(Placement placement, List<ClusterReplicas> copies) {
         List<ClusterName> chosen =
                 placement.spec().clusters().stream().map(ClusterReplicas::cluster).toList();
-        return placement.status().clusters().stream().anyMatch(report -> report.applied().isPresent())
+        return placement.status().clusters().stream()
+                        .anyMatch(report -> report.applied().isPresent())
                 || copies.stream().allMatch(copy -> chosen.contains(copy.cluster()));
     }
 

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Dirty flags that let the {@code SchedulingView} update its indexes incrementally. The scheduling loop's caches set them, and the view drains them before each decision. Not thread-safe.
+ * Dirty flags that let the {@code SchedulingView} update its indexes incrementally. The scheduling
+ * loop's caches set them, and the view drains them before each decision. Not thread-safe.
  */
 public final class ChangeTracker {
     /**
- * Bounds memory on a follower node, which does not schedule and so does not drain the changes.
- */
+     * Bounds memory on a follower node, which does not schedule and so does not drain the changes.
+     */
     private static final int MAX_PLACEMENTS = 50_000;
 
     private final Set<ResourceKey> changedPlacements = new HashSet<>();
@@ -22,9 +23,7 @@ public final class ChangeTracker {
     private boolean servicesChanged;
     private boolean rebuildNeeded = true;
 
-    /**
- * Records that an object was created, updated or deleted.
- */
+    /** Records that an object was created, updated or deleted. */
     void onObjectChanged(ResourceKey key) {
         ResourceType type = key.type();
         if (type.equals(ResourceType.PLACEMENTS)) {
@@ -36,9 +35,7 @@ public final class ChangeTracker {
         }
     }
 
-    /**
- * Records a change of a placement, of its in-flight state or of its workload.
- */
+    /** Records a change of a placement, of its in-flight state or of its workload. */
     void invalidatePlacement(ResourceKey key) {
         if (changedPlacements.size() >= MAX_PLACEMENTS) {
             changedPlacements.clear();
@@ -48,8 +45,8 @@ public final class ChangeTracker {
     }
 
     /**
- * Forces a full rebuild, for a change that affects all placements or whose extent is unknown.
- */
+     * Forces a full rebuild, for a change that affects all placements or whose extent is unknown.
+     */
     public void invalidateAll() {
         rebuildNeeded = true;
     }
@@ -66,9 +63,7 @@ public final class ChangeTracker {
         return servicesChanged;
     }
 
-    /**
- * Resets all flags, and returns the keys of the changed placements.
- */
+    /** Resets all flags, and returns the keys of the changed placements. */
     public List<ResourceKey> drain() {
         List<ResourceKey> changed = new ArrayList<>(changedPlacements);
         changedPlacements.clear();

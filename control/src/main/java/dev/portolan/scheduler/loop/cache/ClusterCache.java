@@ -1,16 +1,10 @@
 package dev.portolan.scheduler.loop.cache;
 
-import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
-import dev.portolan.scheduler.loop.policy.PolicyMatcher;
-import dev.portolan.scheduler.loop.policy.PlacePermissionCache;
-import dev.portolan.scheduler.loop.workload.WorkloadReader;
-import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
-
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.control.SkippedObjectReporter;
+import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PlacementQuota;
@@ -26,6 +20,11 @@ import dev.portolan.model.service.MemberService;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.policy.PlacePermissionCache;
+import dev.portolan.scheduler.loop.policy.PolicyMatcher;
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
+import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +42,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The scheduling loop's copy of the store, like an informer cache in Kubernetes. Member clusters, placements, policies and other scheduling inputs are also kept in parsed form. An object that fails to parse is left out of those indexes, and its error appears in {@link #parseErrors()}.
- * 
+ * The scheduling loop's copy of the store, like an informer cache in Kubernetes. Member clusters,
+ * placements, policies and other scheduling inputs are also kept in parsed form. An object that
+ * fails to parse is left out of those indexes, and its error appears in {@link #parseErrors()}.
+ *
  * <p>Not thread-safe. Returned maps and sets are live and must not be modified.
  */
 public final class ClusterCache {
@@ -71,8 +72,8 @@ public final class ClusterCache {
     private final Set<ResourceKey> skipped = new HashSet<>();
 
     /**
- * The errors of invalid policies, keyed by the name that Placements use in {@code spec.policy}.
- */
+     * The errors of invalid policies, keyed by the name that Placements use in {@code spec.policy}.
+     */
     private final Map<String, String> policyParseErrors = new HashMap<>();
 
     private final ChangeTracker changes;
@@ -103,9 +104,7 @@ public final class ClusterCache {
         revision = listRevision;
     }
 
-    /**
- * Applies a watch event. Returns false if the cache is already at or beyond its revision.
- */
+    /** Applies a watch event. Returns false if the cache is already at or beyond its revision. */
     public boolean apply(WatchEvent event) {
         if (!event.revision().isAfter(revision)) {
             return false;
@@ -129,8 +128,9 @@ public final class ClusterCache {
     }
 
     /**
- * Returns the object if it is a quota or a policy with workload affinity. A change of either forces the {@code SchedulingView} to rebuild its indexes.
- */
+     * Returns the object if it is a quota or a policy with workload affinity. A change of either
+     * forces the {@code SchedulingView} to rebuild its indexes.
+     */
     private Optional<Record> indexedRule(ResourceKey key) {
         return Optional.ofNullable(policies.get(key))
                 .filter(policy -> WorkloadAffinityIndex.terms(policy).findAny().isPresent())
@@ -150,7 +150,8 @@ public final class ClusterCache {
                         adoptable.put(member, object.content());
                     });
         } else if (type.equals(ResourceType.PLACEMENTS)) {
-            parse(object, ClusterCache::readPlacement).ifPresent(placement -> indexPlacement(key, placement));
+            parse(object, ClusterCache::readPlacement)
+                    .ifPresent(placement -> indexPlacement(key, placement));
         } else if (isPolicy(type)) {
             permissions.putPolicy(object);
 
@@ -172,8 +173,9 @@ public final class ClusterCache {
     }
 
     /**
- * Parses a placement, and throws if its total reservation overflows. The overflow would otherwise fail every decision.
- */
+     * Parses a placement, and throws if its total reservation overflows. The overflow would
+     * otherwise fail every decision.
+     */
     private static Placement readPlacement(Document document) {
         Placement placement = Placement.read(document);
         var _ =
@@ -240,9 +242,7 @@ public final class ClusterCache {
                 || type.equals(ResourceType.CLUSTER_PLACEMENT_POLICIES);
     }
 
-    /**
- * Returns the store revision that the cache reflects.
- */
+    /** Returns the store revision that the cache reflects. */
     public Revision revision() {
         return revision;
     }
@@ -255,9 +255,7 @@ public final class ClusterCache {
         return objects.values();
     }
 
-    /**
- * Returns the objects of a type in a namespace, sorted by name.
- */
+    /** Returns the objects of a type in a namespace, sorted by name. */
     public List<Document> list(ResourceType type, Namespace namespace) {
         List<Document> found = new ArrayList<>();
         for (StoredObject object : objects.tailMap(new ResourceKey(type, namespace, "")).values()) {
@@ -273,23 +271,17 @@ public final class ClusterCache {
         return members;
     }
 
-    /**
- * Returns all placements, in the reduced form of {@link ModelInterner#compact(Placement)}.
- */
+    /** Returns all placements, in the reduced form of {@link ModelInterner#compact(Placement)}. */
     public Map<ResourceKey, Placement> placements() {
         return placements;
     }
 
-    /**
- * Returns the keys of the placements that have unplaced replicas.
- */
+    /** Returns the keys of the placements that have unplaced replicas. */
     public Set<ResourceKey> unplaced() {
         return unplaced;
     }
 
-    /**
- * Returns the placements whose pods a member keeps pending or refuses to create.
- */
+    /** Returns the placements whose pods a member keeps pending or refuses to create. */
     public Collection<Placement> withBlockedPods() {
         return withBlockedPods.values();
     }
@@ -310,15 +302,14 @@ public final class ClusterCache {
     }
 
     /**
- * Returns true if the stored Placement has a condition with the reason {@code SetAside}: the loop could not schedule it.
- */
+     * Returns true if the stored Placement has a condition with the reason {@code SetAside}: the
+     * loop could not schedule it.
+     */
     public boolean isSkipped(ResourceKey placement) {
         return skipped.contains(placement);
     }
 
-    /**
- * Returns the parse error of a Placement or of its policy, if there is one.
- */
+    /** Returns the parse error of a Placement or of its policy, if there is one. */
     public Optional<String> parseErrorOf(ResourceKey placement) {
         if (parseErrors.containsKey(placement)) {
             return Optional.of(placement + " is invalid: " + parseErrors.get(placement));
@@ -371,7 +362,9 @@ public final class ClusterCache {
     public Optional<Placement> startingPoint(Workload workload) {
         ResourceKey key = Placement.key(workload.ref());
         Optional<Placement> existing = placement(key);
-        return adoptable.startingPoint(workload, existing.flatMap(_ -> get(key))).or(() -> existing);
+        return adoptable
+                .startingPoint(workload, existing.flatMap(_ -> get(key)))
+                .or(() -> existing);
     }
 
     public ProtectedVolumeLocator protectedVolumes() {
@@ -385,9 +378,7 @@ public final class ClusterCache {
                 .orElse(DEFAULT_RPO);
     }
 
-    /**
- * Returns the error message of each object that failed to parse.
- */
+    /** Returns the error message of each object that failed to parse. */
     public Map<ResourceKey, String> parseErrors() {
         return parseErrors;
     }

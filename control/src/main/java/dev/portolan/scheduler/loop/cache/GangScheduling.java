@@ -1,12 +1,12 @@
 package dev.portolan.scheduler.loop.cache;
 
-import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadGang;
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The rules of gang scheduling: workloads in one namespace that share the {@code portolan.dev/set} annotation are placed all together or not at all.
+ * The rules of gang scheduling: workloads in one namespace that share the {@code portolan.dev/set}
+ * annotation are placed all together or not at all.
  */
 public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
     record GangKey(Namespace namespace, String name) {}
@@ -25,9 +26,7 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
         return workload.gang().map(gang -> new GangKey(workload.ref().namespace(), gang.name()));
     }
 
-    /**
- * Returns true if a workload has no Placement, or is a gang member that has no cluster yet.
- */
+    /** Returns true if a workload has no Placement, or is a gang member that has no cluster yet. */
     public boolean needsInitialPlacement(ResourceKey key) {
         Optional<Placement> existing = cache.placement(key);
         return existing.isEmpty()
@@ -35,16 +34,16 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
                         && workloads.get(key).flatMap(Workload::gang).isPresent());
     }
 
-    /**
- * Returns the unplaced members of the batch's gangs that are not in the batch themselves.
- */
+    /** Returns the unplaced members of the batch's gangs that are not in the batch themselves. */
     public List<ResourceKey> missingMembers(Map<ResourceKey, SelectedWorkload> selected) {
         Map<GangKey, Boolean> gangsInBatch = new HashMap<>();
         selected.forEach((key, candidate) ->
-                candidate.workload()
+                candidate
+                        .workload()
                         .gang()
                         .filter(gang -> needsInitialPlacement(key))
-                        .ifPresent(gang -> gangsInBatch.put(new GangKey(key.namespace(), gang.name()), true)));
+                        .ifPresent(gang ->
+                                gangsInBatch.put(new GangKey(key.namespace(), gang.name()), true)));
         if (gangsInBatch.isEmpty()) {
             return List.of();
         }
@@ -53,7 +52,8 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
             if (!selected.containsKey(key)
                     && workload.gang()
                             .filter(gang ->
-                                    gangsInBatch.containsKey(new GangKey(key.namespace(), gang.name())))
+                                    gangsInBatch.containsKey(
+                                            new GangKey(key.namespace(), gang.name())))
                             .isPresent()
                     && cache.placement(key)
                             .filter(placement -> !placement.spec().clusters().isEmpty())
@@ -65,11 +65,16 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
     }
 
     /**
- * Returns the highest priority among the members of a workload's gang in the batch, or its own priority if it has no gang.
- */
-    public int effectivePriority(ResourceKey key, SelectedWorkload candidate, Map<ResourceKey, SelectedWorkload> selected) {
+     * Returns the highest priority among the members of a workload's gang in the batch, or its own
+     * priority if it has no gang.
+     */
+    public int effectivePriority(
+            ResourceKey key,
+            SelectedWorkload candidate,
+            Map<ResourceKey, SelectedWorkload> selected) {
         int ownPriority = candidate.workload().priority().value();
-        return candidate.workload()
+        return candidate
+                .workload()
                 .gang()
                 .map(gang ->
                         selected.entrySet().stream()
@@ -83,19 +88,25 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
     }
 
     private static boolean isMemberOf(SelectedWorkload candidate, WorkloadGang gang) {
-        return candidate.workload().gang().filter(ownGang -> ownGang.name().equals(gang.name())).isPresent();
+        return candidate
+                .workload()
+                .gang()
+                .filter(ownGang -> ownGang.name().equals(gang.name()))
+                .isPresent();
     }
 
     /**
- * Returns a reason for each plan that must be withheld because its gang is incomplete or does not fit.
- */
+     * Returns a reason for each plan that must be withheld because its gang is incomplete or does
+     * not fit.
+     */
     public Map<ResourceKey, String> blockedReasons(Map<ResourceKey, Plan> plans) {
         Map<GangKey, List<ResourceKey>> membersByGang = new HashMap<>();
         plans.forEach((key, plan) ->
                 plan.workload()
                         .gang()
                         .ifPresent(gang ->
-                                membersByGang.computeIfAbsent(
+                                membersByGang
+                                        .computeIfAbsent(
                                                 new GangKey(key.namespace(), gang.name()),
                                                 gangKey -> new ArrayList<>())
                                         .add(key)));
@@ -113,7 +124,12 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
             Plan plan = plans.get(key);
             if (plan != null && plan.unplaced() > 0) {
                 return Optional.of(
-                        "gang " + gangKey.name() + " must be placed as a whole, but " + plan.workload().ref() + " " + (plan.clusters().isEmpty() ? "fits nowhere" : "fits in part"));
+                        "gang "
+                                + gangKey.name()
+                                + " must be placed as a whole, but "
+                                + plan.workload().ref()
+                                + " "
+                                + (plan.clusters().isEmpty() ? "fits nowhere" : "fits in part"));
             }
             requiredSize =
                     Math.max(
@@ -125,7 +141,13 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
         int present = keys.size() + countPlacedMembers(gangKey);
         return present < requiredSize
                 ? Optional.of(
-                        "gang " + gangKey.name() + " must be placed as a whole, but only " + present + " of " + requiredSize + " workloads exist")
+                        "gang "
+                                + gangKey.name()
+                                + " must be placed as a whole, but only "
+                                + present
+                                + " of "
+                                + requiredSize
+                                + " workloads exist")
                 : Optional.empty();
     }
 
@@ -133,7 +155,9 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
         int[] count = new int[1];
         workloads.forEach((key, workload) -> {
             if (key.namespace().equals(gangKey.namespace())
-                    && workload.gang().filter(gang -> gang.name().equals(gangKey.name())).isPresent()
+                    && workload.gang()
+                            .filter(gang -> gang.name().equals(gangKey.name()))
+                            .isPresent()
                     && cache.placement(key)
                             .filter(placement -> !placement.spec().clusters().isEmpty())
                             .isPresent()) {

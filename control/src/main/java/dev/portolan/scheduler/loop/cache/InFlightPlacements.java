@@ -12,7 +12,9 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The placements that the scheduling loop has decided but has not yet seen on the watch. Like assumed pods in kube-scheduler, they reserve capacity while their commit is in flight. Not thread-safe.
+ * The placements that the scheduling loop has decided but has not yet seen on the watch. Like
+ * assumed pods in kube-scheduler, they reserve capacity while their commit is in flight. Not
+ * thread-safe.
  */
 public final class InFlightPlacements {
     private final Map<ResourceKey, Placement> placements = new TreeMap<>();
@@ -55,22 +57,19 @@ public final class InFlightPlacements {
         return placements.containsKey(key);
     }
 
-    /**
- * Returns true if the key is in flight with the same spec as the stored placement.
- */
+    /** Returns true if the key is in flight with the same spec as the stored placement. */
     public boolean matchesStored(ResourceKey key, Optional<Placement> stored) {
         Placement inFlight = placements.get(key);
         return inFlight != null
                 && stored.filter(placement -> placement.spec().equals(inFlight.spec())).isPresent();
     }
 
-    /**
- * Returns true if the key is in flight with fewer replicas than the stored placement.
- */
+    /** Returns true if the key is in flight with fewer replicas than the stored placement. */
     public boolean releasesReplicas(ResourceKey key, Optional<Placement> stored) {
         Placement inFlight = placements.get(key);
         return inFlight != null
-                && stored.filter(placement -> totalReplicas(placement) > totalReplicas(inFlight)).isPresent();
+                && stored.filter(placement -> totalReplicas(placement) > totalReplicas(inFlight))
+                        .isPresent();
     }
 
     private static int totalReplicas(Placement placement) {

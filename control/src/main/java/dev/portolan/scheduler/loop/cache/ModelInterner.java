@@ -14,12 +14,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Reduces the memory of cached placements and workloads. Many workloads share few policies, clusters and namespaces, so equal values are replaced by one instance. Fields that only explain a decision are dropped. Not thread-safe.
+ * Reduces the memory of cached placements and workloads. Many workloads share few policies,
+ * clusters and namespaces, so equal values are replaced by one instance. Fields that only explain a
+ * decision are dropped. Not thread-safe.
  */
 public final class ModelInterner {
     /**
- * The table is cleared at this size. Values that were already interned stay shared among their holders.
- */
+     * The table is cleared at this size. Values that were already interned stay shared among their
+     * holders.
+     */
     private static final int MAX_ENTRIES = 16_384;
 
     /**
@@ -29,8 +32,9 @@ public final class ModelInterner {
     private final Map<Integer, WeakReference<Object>> valuesByHash = new HashMap<>();
 
     /**
- * Returns a copy without verdicts, history and conditions, which remain in the stored object. The reason is kept only if replicas are unplaced.
- */
+     * Returns a copy without verdicts, history and conditions, which remain in the stored object.
+     * The reason is kept only if replicas are unplaced.
+     */
     Placement compact(Placement placement) {
         Placement.Spec spec = placement.spec();
         Placement.Status status = placement.status();
@@ -69,7 +73,11 @@ public final class ModelInterner {
         WorkloadRef ref = workload.ref();
         Namespace namespace = intern(ref.namespace());
         return new Workload(
-                new WorkloadRef(intern(ref.apiVersion()), intern(ref.kind()), namespace, intern(ref.name())),
+                new WorkloadRef(
+                        intern(ref.apiVersion()),
+                        intern(ref.kind()),
+                        namespace,
+                        intern(ref.name())),
                 intern(
                         workload.labels().entrySet().stream()
                                 .collect(
@@ -92,10 +100,9 @@ public final class ModelInterner {
         return shares.stream().map(this::intern).toList();
     }
 
-    /**
- * Returns an equal instance from the table, or adds and returns the given one.
- */
-    @SuppressWarnings("unchecked") public // Equal records, strings and lists have the same type.
+    /** Returns an equal instance from the table, or adds and returns the given one. */
+    @SuppressWarnings("unchecked")
+    public // Equal records, strings and lists have the same type.
     <T> T intern(T value) {
         if (valuesByHash.size() >= MAX_ENTRIES) {
             valuesByHash.clear();

@@ -1,15 +1,14 @@
 package dev.portolan.scheduler.loop.cache;
 
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-
-import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.policy.PluginRule;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +22,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Caches the responses of external placement plugins for each workload. A plugin is called before a decision if its response is missing, expired, or for another revision of the template. If the call fails, the previous scores remain in use. Not thread-safe.
+ * Caches the responses of external placement plugins for each workload. A plugin is called before a
+ * decision if its response is missing, expired, or for another revision of the template. If the
+ * call fails, the previous scores remain in use. Not thread-safe.
  */
 public final class PluginResponseCache {
     static final Duration TTL = Duration.ofMinutes(1);
@@ -31,13 +32,12 @@ public final class PluginResponseCache {
     private final Map<ResourceKey, Map<String, CachedResponse>> responses = new HashMap<>();
     private final Set<CallKey> callsInFlight = new HashSet<>();
 
-    private record CachedResponse(Revision templateRevision, Instant receivedAt, PluginResponse response) {}
+    private record CachedResponse(
+            Revision templateRevision, Instant receivedAt, PluginResponse response) {}
 
     private record CallKey(ResourceKey placement, String plugin) {}
 
-    /**
- * Stops waiting for the calls in flight. Called when the leadership changes.
- */
+    /** Stops waiting for the calls in flight. Called when the leadership changes. */
     public void abandonCalls() {
         callsInFlight.clear();
     }
@@ -46,18 +46,14 @@ public final class PluginResponseCache {
         responses.remove(placement);
     }
 
-    /**
- * Returns the latest response of each plugin for a workload, sorted by plugin name.
- */
+    /** Returns the latest response of each plugin for a workload, sorted by plugin name. */
     public List<PluginResponse> get(ResourceKey placement) {
         return responses.getOrDefault(placement, Map.of()).values().stream()
                 .map(CachedResponse::response)
                 .toList();
     }
 
-    /**
- * Loads the responses that were stored with a past decision, in order to replay it.
- */
+    /** Loads the responses that were stored with a past decision, in order to replay it. */
     public void restore(ResourceKey placement, List<PluginResponse> pluginResponses) {
         pluginResponses.forEach(response -> put(placement, Revision.ZERO, response.at(), response));
     }
@@ -83,23 +79,28 @@ public final class PluginResponseCache {
                         : response);
     }
 
-    private void put(ResourceKey placement, Revision templateRevision, Instant now, PluginResponse response) {
-        responses.computeIfAbsent(placement, key -> new TreeMap<>())
+    private void put(
+            ResourceKey placement,
+            Revision templateRevision,
+            Instant now,
+            PluginResponse response) {
+        responses
+                .computeIfAbsent(placement, key -> new TreeMap<>())
                 .put(response.plugin(), new CachedResponse(templateRevision, now, response));
     }
 
-    /**
- * Returns true if the workload's decision must wait for a plugin to respond.
- */
+    /** Returns true if the workload's decision must wait for a plugin to respond. */
     public boolean hasCallInFlight(ResourceKey placement, SelectedWorkload selected) {
         return selected.policy().spec().plugins().stream()
                 .anyMatch(rule -> callsInFlight.contains(new CallKey(placement, rule.name())));
     }
 
     /**
- * Returns the plugin calls that a decision needs, and marks them as in flight. An unknown plugin is recorded as a failed response.
- */
-    public List<SchedulingEffect.CallPlugin> startCalls(ResourceKey placement, SelectedWorkload selected, ClusterCache cache, Instant now) {
+     * Returns the plugin calls that a decision needs, and marks them as in flight. An unknown
+     * plugin is recorded as a failed response.
+     */
+    public List<SchedulingEffect.CallPlugin> startCalls(
+            ResourceKey placement, SelectedWorkload selected, ClusterCache cache, Instant now) {
         List<SchedulingEffect.CallPlugin> calls = new ArrayList<>();
         for (PluginRule rule : selected.policy().spec().plugins()) {
             CachedResponse cached = responses.getOrDefault(placement, Map.of()).get(rule.name());

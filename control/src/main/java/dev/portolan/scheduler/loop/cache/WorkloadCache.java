@@ -1,10 +1,5 @@
 package dev.portolan.scheduler.loop.cache;
 
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
-import dev.portolan.scheduler.loop.workload.WorkloadLimits;
-import dev.portolan.scheduler.loop.workload.WorkloadReader;
-import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
-
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.DocumentException;
@@ -16,6 +11,10 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadGang;
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+import dev.portolan.scheduler.loop.workload.PlaceableObjects;
+import dev.portolan.scheduler.loop.workload.WorkloadLimits;
+import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Maps each placement key to its template (the manifest that the user applied) and, once a policy selects it, to the parsed {@link Workload}. Not thread-safe.
+ * Maps each placement key to its template (the manifest that the user applied) and, once a policy
+ * selects it, to the parsed {@link Workload}. Not thread-safe.
  */
 public final class WorkloadCache {
     private final ClusterCache cache;
@@ -40,14 +40,16 @@ public final class WorkloadCache {
     private final ModelInterner interner = new ModelInterner();
 
     /**
- * The number of parsed workloads at each priority. Lets preemption skip its search if no victim can exist.
- */
+     * The number of parsed workloads at each priority. Lets preemption skip its search if no victim
+     * can exist.
+     */
     private final TreeMap<Integer, Integer> countByPriority = new TreeMap<>();
 
     private final Map<GangScheduling.GangKey, Integer> gangSizes = new HashMap<>();
 
     /** A template, the workload parsed from it, and the policy that selects it. */
-    public record SelectedWorkload(StoredObject template, Workload workload, PlacementPolicy policy) {}
+    public record SelectedWorkload(
+            StoredObject template, Workload workload, PlacementPolicy policy) {}
 
     public WorkloadCache(ClusterCache cache, ChangeTracker changes) {
         this.cache = cache;
@@ -78,9 +80,7 @@ public final class WorkloadCache {
         }
     }
 
-    /**
- * Returns the placement keys of all templates, whether or not a policy selects them.
- */
+    /** Returns the placement keys of all templates, whether or not a policy selects them. */
     public Set<ResourceKey> placementKeys() {
         return templateKeys.keySet();
     }
@@ -126,13 +126,16 @@ public final class WorkloadCache {
     }
 
     /**
- * Parses a template and caches the result.
- * @throws DocumentException if the template is invalid or exceeds a limit
- */
+     * Parses a template and caches the result.
+     *
+     * @throws DocumentException if the template is invalid or exceeds a limit
+     */
     public Workload load(ResourceKey placement, StoredObject template) {
         Workload workload = interner.compact(cache.workloadReader().read(template.content()));
         if (workload.gang().isPresent()
-                && !get(placement).flatMap(GangScheduling::keyOf).equals(GangScheduling.keyOf(workload))) {
+                && !get(placement)
+                        .flatMap(GangScheduling::keyOf)
+                        .equals(GangScheduling.keyOf(workload))) {
             SizeLimit.require(
                     WorkloadGang.NAME_ANNOTATION,
                     gangSize(workload) + 1L,
@@ -148,9 +151,7 @@ public final class WorkloadCache {
         return workload;
     }
 
-    /**
- * Loads a placement's template, and evicts the cached workload if parsing fails.
- */
+    /** Loads a placement's template, and evicts the cached workload if parsing fails. */
     public void tryLoad(ResourceKey placement) {
         template(placement)
                 .ifPresent(template -> {
@@ -188,7 +189,9 @@ public final class WorkloadCache {
     public Optional<Workload> readManifest(ResourceKey placement) {
         var reader =
                 new WorkloadReader(
-                        _ -> List.of(), _ -> Optional.empty(), cache.workloadReader().priorityClasses());
+                        _ -> List.of(),
+                        _ -> Optional.empty(),
+                        cache.workloadReader().priorityClasses());
         try {
             return template(placement)
                     .map(template ->
@@ -207,9 +210,7 @@ public final class WorkloadCache {
         return pluginResponses;
     }
 
-    /**
- * Visits each parsed workload with its placement key.
- */
+    /** Visits each parsed workload with its placement key. */
     void forEach(BiConsumer<ResourceKey, Workload> visitor) {
         parsed.forEach(visitor);
     }
@@ -219,17 +220,16 @@ public final class WorkloadCache {
     }
 
     /**
- * Returns the labels of a placement's workload, or empty if neither the workload nor its template is cached.
- */
+     * Returns the labels of a placement's workload, or empty if neither the workload nor its
+     * template is cached.
+     */
     public Optional<Map<String, String>> labels(ResourceKey placement) {
         return get(placement)
                 .map(Workload::labels)
                 .or(() -> template(placement).map(object -> object.content().labels()));
     }
 
-    /**
- * Returns an empty affinity index for the current policies.
- */
+    /** Returns an empty affinity index for the current policies. */
     public WorkloadAffinityIndex newAffinityIndex() {
         return new WorkloadAffinityIndex(
                 cache.policies().values(), placement -> labels(placement).orElse(Map.of()));
@@ -251,7 +251,8 @@ public final class WorkloadCache {
                             gangSizes.merge(
                                     gang,
                                     delta,
-                                    (count, increment) -> count + increment == 0 ? null : count + increment));
+                                    (count, increment) ->
+                                            count + increment == 0 ? null : count + increment));
             countByPriority.merge(
                     workload.priority().value(),
                     delta,

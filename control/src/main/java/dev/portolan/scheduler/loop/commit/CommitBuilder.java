@@ -1,14 +1,5 @@
 package dev.portolan.scheduler.loop.commit;
 
-import dev.portolan.scheduler.loop.preemption.PreemptionPlanner;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.view.SchedulingView;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
-import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.control.EventSink.Severity;
@@ -16,9 +7,9 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlanCommitter;
-import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.Toleration;
 import dev.portolan.model.resource.Namespace;
@@ -28,6 +19,14 @@ import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.scheduler.loop.preemption.PreemptionPlanner;
+import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.view.SchedulingView;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,7 +39,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Converts the scheduler's plans into commit effects, including those for the victims of preemption. Each new placement is marked as in flight, so that later decisions see its reservation. Not thread-safe.
+ * Converts the scheduler's plans into commit effects, including those for the victims of
+ * preemption. Each new placement is marked as in flight, so that later decisions see its
+ * reservation. Not thread-safe.
  */
 public final class CommitBuilder {
     private static final int MAX_CLUSTERS_PER_EVENT = 3;
@@ -53,14 +54,13 @@ public final class CommitBuilder {
     private final InFlightPlacements inFlight;
     private final PreemptionPlanner preemption;
 
-    /**
- * The store revision that the latest decision was based on.
- */
+    /** The store revision that the latest decision was based on. */
     private Revision lastBaseRevision = Revision.ZERO;
 
-/**
- * The number of earlier decisions on the same revision. Stored as {@code spec.turn}, so that decisions can be replayed in order.
- */
+    /**
+     * The number of earlier decisions on the same revision. Stored as {@code spec.turn}, so that
+     * decisions can be replayed in order.
+     */
     private int sequence;
 
     public CommitBuilder(
@@ -78,11 +78,14 @@ public final class CommitBuilder {
     }
 
     /**
- * Returns the commits for a plan and its preemption victims, or an empty list if nothing changes. A tentative in-flight entry for the key is discarded first.
- */
-    public List<SchedulingEffect.Commit> build(ResourceKey key, SelectedWorkload selected, Plan plan, Term term, Instant now) {
+     * Returns the commits for a plan and its preemption victims, or an empty list if nothing
+     * changes. A tentative in-flight entry for the key is discarded first.
+     */
+    public List<SchedulingEffect.Commit> build(
+            ResourceKey key, SelectedWorkload selected, Plan plan, Term term, Instant now) {
         inFlight.remove(key);
-        PreemptionPlanner.PreemptionResult result = preemption.selectVictims(key, selected, plan, now);
+        PreemptionPlanner.PreemptionResult result =
+                preemption.selectVictims(key, selected, plan, now);
         List<SchedulingEffect.Commit> commits = new ArrayList<>();
         if (cache.isSkipped(key)
                 || cache.placement(key)
@@ -101,10 +104,12 @@ public final class CommitBuilder {
         result.victims()
                 .forEach(victim ->
                         victimsByPlacement
-                                .computeIfAbsent(victim.placement(), victimPlacement -> new ArrayList<>())
+                                .computeIfAbsent(
+                                        victim.placement(), victimPlacement -> new ArrayList<>())
                                 .add(victim));
         victimsByPlacement.forEach((placement, victims) ->
-                preempt(placement, victims, selected.workload(), term, now).ifPresent(commits::add));
+                preempt(placement, victims, selected.workload(), term, now)
+                        .ifPresent(commits::add));
         return commits;
     }
 
@@ -121,13 +126,16 @@ public final class CommitBuilder {
         StoredObject template = workloads.template(key).orElseThrow();
         Optional<StoredObject> stored = cache.get(key);
         String reason =
-                "stopped because no policy selects the workload; its volumes remain on " + current.replicasWithVolumes().keySet();
-        PlacementRenderer.Rendered next = PlacementRenderer.stopped(stored.orElseThrow(), reason, now);
+                "stopped because no policy selects the workload; its volumes remain on "
+                        + current.replicasWithVolumes().keySet();
+        PlacementRenderer.Rendered next =
+                PlacementRenderer.stopped(stored.orElseThrow(), reason, now);
         inFlight.put(next.placement());
         return Optional.of(
                 new SchedulingEffect.Commit(
                         commitRequest(key, next, stored, template, term),
-                        new SchedulingEffect.RecordEvent(template, Severity.Warning, "VolumesRetained", reason)));
+                        new SchedulingEffect.RecordEvent(
+                                template, Severity.Warning, "VolumesRetained", reason)));
     }
 
     /**
@@ -135,7 +143,8 @@ public final class CommitBuilder {
      * The replicas get no replacement until the workload is corrected. Tolerations and pinned or
      * protected volumes keep them in place.
      */
-    public Optional<SchedulingEffect.Commit> evictFromDrained(ResourceKey key, Term term, Instant now) {
+    public Optional<SchedulingEffect.Commit> evictFromDrained(
+            ResourceKey key, Term term, Instant now) {
         List<ClusterReplicas> shares =
                 cache.placement(key).map(found -> found.spec().clusters()).orElse(List.of());
         if (inFlight.contains(key)
@@ -171,7 +180,8 @@ public final class CommitBuilder {
         return Optional.of(
                 new SchedulingEffect.Commit(
                         commitRequest(key, next, stored, template, term),
-                        new SchedulingEffect.RecordEvent(template, Severity.Warning, "Evicted", reason)));
+                        new SchedulingEffect.RecordEvent(
+                                template, Severity.Warning, "Evicted", reason)));
     }
 
     private boolean mustLeave(ClusterName cluster, List<Toleration> tolerations) {
@@ -184,7 +194,8 @@ public final class CommitBuilder {
                         tolerations.stream().noneMatch(toleration -> toleration.tolerates(taint)));
     }
 
-    private static String describeVictims(PreemptionPlanner.PreemptionResult result, Namespace viewer) {
+    private static String describeVictims(
+            PreemptionPlanner.PreemptionResult result, Namespace viewer) {
         return result.victims().stream()
                 .map(victim ->
                         victim.replicas()
@@ -203,8 +214,9 @@ public final class CommitBuilder {
     }
 
     /**
- * Returns the commit that evicts replicas of a placement in favour of a higher-priority workload.
- */
+     * Returns the commit that evicts replicas of a placement in favour of a higher-priority
+     * workload.
+     */
     private Optional<SchedulingEffect.Commit> preempt(
             Placement placement,
             List<PreemptionPlanner.Victim> victims,
@@ -220,7 +232,14 @@ public final class CommitBuilder {
                         .map(entry -> new ClusterReplicas(entry.getKey(), entry.getValue()))
                         .toList();
         String reason =
-                victims.stream().map(victim -> victim.replicas() + " preempted on " + victim.cluster()).collect(Collectors.joining(", ")) + " by " + nameVisibleTo(placement.namespace(), preemptor.ref()) + ", which has priority " + preemptor.priority().value();
+                victims.stream()
+                                .map(victim ->
+                                        victim.replicas() + " preempted on " + victim.cluster())
+                                .collect(Collectors.joining(", "))
+                        + " by "
+                        + nameVisibleTo(placement.namespace(), preemptor.ref())
+                        + ", which has priority "
+                        + preemptor.priority().value();
         ResourceKey key = placement.key();
         boolean hasPersistentData =
                 workloads.get(key).filter(Workload::hasPersistentData).isPresent();
@@ -231,15 +250,15 @@ public final class CommitBuilder {
                                 .map(stored -> {
                                     PlacementRenderer.Rendered next =
                                             PlacementRenderer.preempted(
-                                                    stored, remaining, hasPersistentData, reason, now);
+                                                    stored,
+                                                    remaining,
+                                                    hasPersistentData,
+                                                    reason,
+                                                    now);
                                     inFlight.put(next.placement());
                                     return new SchedulingEffect.Commit(
                                             commitRequest(
-                                                    key,
-                                                    next,
-                                                    Optional.of(stored),
-                                                    template,
-                                                    term),
+                                                    key, next, Optional.of(stored), template, term),
                                             new SchedulingEffect.RecordEvent(
                                                     template,
                                                     Severity.Warning,
@@ -284,17 +303,20 @@ public final class CommitBuilder {
         if (plan.unplaced() > 0
                 || (plan.clusters().isEmpty()
                         && plan.refusals().containsKey(PlacementVerdict.NOT_PERMITTED))) {
-            return new SchedulingEffect.RecordEvent(template, Severity.Warning, "Unplaced", plan.reason());
+            return new SchedulingEffect.RecordEvent(
+                    template, Severity.Warning, "Unplaced", plan.reason());
         }
         if (plan.workload().request().pods() == 0
                 && plan.refusals().containsKey(PlacementVerdict.KIND_NOT_SERVED)) {
             String skipped =
                     plan.verdicts().stream()
-                            .filter(verdict -> verdict.refusedBy().equals(PlacementVerdict.KIND_NOT_SERVED))
+                            .filter(verdict ->
+                                    verdict.refusedBy().equals(PlacementVerdict.KIND_NOT_SERVED))
                             .limit(MAX_CLUSTERS_PER_EVENT)
                             .map(PlacementVerdict::reason)
                             .collect(Collectors.joining(". "));
-            return new SchedulingEffect.RecordEvent(template, Severity.Warning, "KindNotServed", skipped);
+            return new SchedulingEffect.RecordEvent(
+                    template, Severity.Warning, "KindNotServed", skipped);
         }
         return new SchedulingEffect.RecordEvent(template, Severity.Normal, "Placed", plan.reason());
     }

@@ -1,7 +1,5 @@
 package dev.portolan.scheduler.loop.commit;
 
-import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.placement.ClusterReplicas;
@@ -16,6 +14,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -25,20 +24,23 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Builds the Placement object that records a scheduling decision. The status that member clusters have reported is preserved. Pure.
+ * Builds the Placement object that records a scheduling decision. The status that member clusters
+ * have reported is preserved. Pure.
  */
 public final class PlacementRenderer {
     /**
- * Introduces the list of preemption victims in {@code status.reason}. The list is ignored when reasons are compared.
- */
+     * Introduces the list of preemption victims in {@code status.reason}. The list is ignored when
+     * reasons are compared.
+     */
     static final String VICTIMS_PREFIX = "; makes room: ";
 
     private PlacementRenderer() {}
 
     /**
- * Returns the spec for a plan.
- * @param sequence the number of earlier decisions that were based on the same revision
- */
+     * Returns the spec for a plan.
+     *
+     * @param sequence the number of earlier decisions that were based on the same revision
+     */
     public static Placement.Spec spec(Plan plan, Instant now, int sequence) {
         Workload workload = plan.workload();
         return new Placement.Spec(
@@ -59,9 +61,12 @@ public final class PlacementRenderer {
     }
 
     /**
- * Returns true if a plan matches the stored placement and needs no commit. Scores are ignored, because they drift with every measurement. The reason is compared only if replicas are unplaced.
- * @param nominated the capacity that preemption is freeing for this workload
- */
+     * Returns true if a plan matches the stored placement and needs no commit. Scores are ignored,
+     * because they drift with every measurement. The reason is compared only if replicas are
+     * unplaced.
+     *
+     * @param nominated the capacity that preemption is freeing for this workload
+     */
     static boolean isUnchanged(Placement current, Plan plan, List<ClusterReplicas> nominated) {
         Placement.Spec currentSpec = current.spec();
         Placement.Spec nextSpec = spec(plan, currentSpec.madeAt(), currentSpec.turn());
@@ -79,17 +84,16 @@ public final class PlacementRenderer {
     }
 
     /**
- * Compares reasons without the victims and without other workloads' quota usage, which can change while the outcome stays the same.
- */
+     * Compares reasons without the victims and without other workloads' quota usage, which can
+     * change while the outcome stays the same.
+     */
     private static boolean isSameReason(Plan plan, Placement current) {
         String before = current.status().reason().replaceFirst(VICTIMS_PREFIX + ".*", "");
         return plan.reason().equals(before)
                 || QuotaLimit.stripUsage(plan.reason()).equals(QuotaLimit.stripUsage(before));
     }
 
-    /**
- * A new version of a placement, both as a model value and as the document to store.
- */
+    /** A new version of a placement, both as a model value and as the document to store. */
     public record Rendered(Placement placement, Document content) {}
 
     static Rendered render(
@@ -138,9 +142,7 @@ public final class PlacementRenderer {
         return new Rendered(next, Document.packed(Document.wrap(root).toBytes()));
     }
 
-    /**
- * Returns the placement after preemption. The evicted replicas count as unplaced.
- */
+    /** Returns the placement after preemption. The evicted replicas count as unplaced. */
     static Rendered preempted(
             StoredObject stored,
             List<ClusterReplicas> remaining,
@@ -149,7 +151,8 @@ public final class PlacementRenderer {
             Instant now) {
         Placement before = Placement.read(stored.content());
         int evicted = totalReplicas(before.spec().clusters()) - totalReplicas(remaining);
-        List<Placement.Decision> history = prependToHistory(before.status(), remaining, reason, now);
+        List<Placement.Decision> history =
+                prependToHistory(before.status(), remaining, reason, now);
         Document content =
                 stored.content()
                         .edit(root -> {
@@ -180,7 +183,8 @@ public final class PlacementRenderer {
     static Rendered stopped(StoredObject stored, String reason, Instant now) {
         Placement before = Placement.read(stored.content());
         Condition unscheduled =
-                Condition.of(Placement.SCHEDULED, false, UnselectedObjectReporter.REASON, reason, now);
+                Condition.of(
+                        Placement.SCHEDULED, false, UnselectedObjectReporter.REASON, reason, now);
         Document content =
                 stored.content()
                         .edit(root -> {
@@ -198,7 +202,9 @@ public final class PlacementRenderer {
                             setRetainedVolumes(status, before.volumesRetainedAfter(List.of()));
                             status.set(
                                     "history",
-                                    Json.array(prependToHistory(before.status(), List.of(), reason, now)));
+                                    Json.array(
+                                            prependToHistory(
+                                                    before.status(), List.of(), reason, now)));
                             status.set(
                                     "conditions",
                                     Json.array(
@@ -207,9 +213,7 @@ public final class PlacementRenderer {
         return new Rendered(Placement.read(content), content);
     }
 
-    /**
- * Returns the placement after a rebalance has moved replicas.
- */
+    /** Returns the placement after a rebalance has moved replicas. */
     public static Rendered moved(
             StoredObject stored, List<ClusterReplicas> clusters, String reason, Instant now) {
         Placement.Status before = Placement.read(stored.content()).status();
@@ -229,8 +233,9 @@ public final class PlacementRenderer {
     }
 
     /**
- * Sets an assignment that did not come from the scheduler. Removing {@code basedOn} makes the loop's next decision rewrite the placement with its own explanation.
- */
+     * Sets an assignment that did not come from the scheduler. Removing {@code basedOn} makes the
+     * loop's next decision rewrite the placement with its own explanation.
+     */
     private static void overrideClusters(ObjectNode root, List<ClusterReplicas> clusters) {
         ObjectNode spec = root.withObject("/spec");
         spec.remove("basedOn");
@@ -258,7 +263,9 @@ public final class PlacementRenderer {
                 plan.topVerdicts(),
                 plan.refusals(),
                 before.clusters(),
-                sameClusters ? before.history() : prependToHistory(before, plan.clusters(), plan.reason(), now),
+                sameClusters
+                        ? before.history()
+                        : prependToHistory(before, plan.clusters(), plan.reason(), now),
                 nominated,
                 Math.min(before.preempted(), plan.unplaced()),
                 pluginResponses,
@@ -292,7 +299,8 @@ public final class PlacementRenderer {
         List<Placement.Decision> decisions = new ArrayList<>();
         decisions.add(new Placement.Decision(now, clusters, reason));
         decisions.addAll(before.history());
-        return decisions.subList(0, Math.min(decisions.size(), Placement.Status.MAX_HISTORY_ENTRIES));
+        return decisions.subList(
+                0, Math.min(decisions.size(), Placement.Status.MAX_HISTORY_ENTRIES));
     }
 
     private static ObjectNode newObject(Workload workload, StoredObject template, Instant now) {

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Caches the RBAC result that limits a policy: the member clusters on which its author has the {@code place} verb, for each namespace. Not thread-safe.
+ * Caches the RBAC result that limits a policy: the member clusters on which its author has the
+ * {@code place} verb, for each namespace. Not thread-safe.
  */
 public final class PlacePermissionCache {
     /**
- * Kinds that grant permissions or set limits. A namespaced policy without a recorded author may not propagate them to new clusters.
- */
+     * Kinds that grant permissions or set limits. A namespaced policy without a recorded author may
+     * not propagate them to new clusters.
+     */
     private static final Set<String> PRIVILEGED_KINDS =
             Set.of("Role", "RoleBinding", "ResourceQuota", "LimitRange");
 

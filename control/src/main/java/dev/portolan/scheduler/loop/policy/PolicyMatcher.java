@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the placement policy that applies to an object. If several select it, the highest priority wins, then a namespaced policy over a cluster-scoped one, then the first by name. Immutable.
+ * Finds the placement policy that applies to an object. If several select it, the highest priority
+ * wins, then a namespaced policy over a cluster-scoped one, then the first by name. Immutable.
  */
 public final class PolicyMatcher {
     private static final Comparator<PlacementPolicy> PRECEDENCE =
@@ -57,7 +58,14 @@ public final class PolicyMatcher {
     }
 
     /** Returns the key under which a policy is stored. */
-    public static ResourceKey keyOf(PlacementPolicy policy) { return new ResourceKey(policy.namespace().isNone() ? ResourceType.CLUSTER_PLACEMENT_POLICIES : ResourceType.PLACEMENT_POLICIES, policy.namespace(), policy.name()); }
+    public static ResourceKey keyOf(PlacementPolicy policy) {
+        return new ResourceKey(
+                policy.namespace().isNone()
+                        ? ResourceType.CLUSTER_PLACEMENT_POLICIES
+                        : ResourceType.PLACEMENT_POLICIES,
+                policy.namespace(),
+                policy.name());
+    }
 
     /** Returns the highest estimated CEL cost among a namespace's policies. */
     public long highestExpressionCost(Namespace namespace) {

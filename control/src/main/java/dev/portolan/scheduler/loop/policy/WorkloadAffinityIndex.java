@@ -2,8 +2,8 @@ package dev.portolan.scheduler.loop.policy;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
-import dev.portolan.model.placement.RelatedWorkload;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.RelatedWorkload;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.WorkloadAffinityTerm;
 import dev.portolan.model.resource.Namespace;
@@ -25,22 +25,25 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * An index of placed workloads for evaluating workload affinity and anti-affinity, the multi-cluster counterpart of inter-pod affinity. The index stays empty if no policy has such terms. Otherwise a lookup scans the placements in the namespaces that the terms target. Not thread-safe.
+ * An index of placed workloads for evaluating workload affinity and anti-affinity, the
+ * multi-cluster counterpart of inter-pod affinity. The index stays empty if no policy has such
+ * terms. Otherwise a lookup scans the placements in the namespaces that the terms target. Not
+ * thread-safe.
  */
 public final class WorkloadAffinityIndex {
     private final Map<String, PlacementPolicy> policies = new HashMap<>();
     private final Function<ResourceKey, Map<String, String>> labels;
-    private final Map<Namespace, Map<ResourceKey, Placement>> placementsByNamespace = new TreeMap<>();
+    private final Map<Namespace, Map<ResourceKey, Placement>> placementsByNamespace =
+            new TreeMap<>();
 
-    /**
- * For each namespace, the placements whose required terms target it.
- */
+    /** For each namespace, the placements whose required terms target it. */
     private final Map<Namespace, Set<ResourceKey>> constrainedByNamespace = new HashMap<>();
 
     /**
- * Creates an empty index.
- * @param labels returns a workload's labels, given its placement key
- */
+     * Creates an empty index.
+     *
+     * @param labels returns a workload's labels, given its placement key
+     */
     public WorkloadAffinityIndex(
             Collection<PlacementPolicy> policies,
             Function<ResourceKey, Map<String, String>> labels) {
@@ -52,50 +55,50 @@ public final class WorkloadAffinityIndex {
         }
     }
 
-    /**
- * Returns true if no policy has affinity or anti-affinity terms.
- */
+    /** Returns true if no policy has affinity or anti-affinity terms. */
     boolean isUnused() {
         return policies.isEmpty();
     }
 
-    /**
- * Adds or replaces a placement. Objects without pods are ignored.
- */
+    /** Adds or replaces a placement. Objects without pods are ignored. */
     public void put(Placement placement) {
         if (isUnused() || placement.spec().request().pods() == 0) {
             return;
         }
         ResourceKey key = placement.key();
-        placementsByNamespace.computeIfAbsent(key.namespace(), namespace -> new TreeMap<>()).put(key, placement);
+        placementsByNamespace
+                .computeIfAbsent(key.namespace(), namespace -> new TreeMap<>())
+                .put(key, placement);
         targetNamespaces(placement)
                 .forEach(namespace ->
-                        constrainedByNamespace.computeIfAbsent(namespace, target -> new TreeSet<>()).add(key));
+                        constrainedByNamespace
+                                .computeIfAbsent(namespace, target -> new TreeSet<>())
+                                .add(key));
     }
 
-    /**
- * Removes a placement, which must be the version that was added.
- */
+    /** Removes a placement, which must be the version that was added. */
     public void remove(Placement placement) {
         ResourceKey key = placement.key();
-        Optional.ofNullable(placementsByNamespace.get(key.namespace())).ifPresent(entries -> entries.remove(key));
+        Optional.ofNullable(placementsByNamespace.get(key.namespace()))
+                .ifPresent(entries -> entries.remove(key));
         targetNamespaces(placement)
                 .forEach(namespace ->
                         Optional.ofNullable(constrainedByNamespace.get(namespace))
                                 .ifPresent(entries -> entries.remove(key)));
     }
 
-    /**
- * Returns the namespaces that a placement's required terms target.
- */
+    /** Returns the namespaces that a placement's required terms target. */
     private Stream<Namespace> targetNamespaces(Placement placement) {
-        return Stream.concat(requiredAffinity(placement).stream(), requiredAntiAffinity(placement).stream())
+        return Stream.concat(
+                        requiredAffinity(placement).stream(),
+                        requiredAntiAffinity(placement).stream())
                 .flatMap(term -> term.effectiveNamespaces(placement.namespace()).stream());
     }
 
     /**
- * Returns the placed workloads that match the policy's terms or have required anti-affinity to the given workload, sorted by key.
- */
+     * Returns the placed workloads that match the policy's terms or have required anti-affinity to
+     * the given workload, sorted by key.
+     */
     public List<RelatedWorkload> relatedWorkloads(Workload workload, PlacementPolicy policy) {
         if (isUnused() || workload.request().pods() == 0) {
             return List.of();
@@ -104,7 +107,8 @@ public final class WorkloadAffinityIndex {
         TreeMap<ResourceKey, Placement> related = new TreeMap<>();
         terms(policy).forEach(term -> related.putAll(matching(term, self)));
         for (Placement other : withTermsTargeting(self.namespace())) {
-            if (anyTermMatches(requiredAntiAffinity(other), other, self.namespace(), workload.labels())) {
+            if (anyTermMatches(
+                    requiredAntiAffinity(other), other, self.namespace(), workload.labels())) {
                 related.put(other.key(), other);
             }
         }
@@ -128,8 +132,9 @@ public final class WorkloadAffinityIndex {
     }
 
     /**
- * Returns true if a required affinity term matches no placed workload. A term that matches the workload itself is exempt, so that the first of a group can start.
- */
+     * Returns true if a required affinity term matches no placed workload. A term that matches the
+     * workload itself is exempt, so that the first of a group can start.
+     */
     public boolean lacksAffinityTarget(Workload workload, PlacementPolicy policy) {
         ResourceKey self = Placement.key(workload.ref());
         return workload.request().pods() > 0
@@ -137,33 +142,52 @@ public final class WorkloadAffinityIndex {
                         .anyMatch(term ->
                                 !term.matches(self.namespace(), self.namespace(), workload.labels())
                                         && matching(term, self).values().stream()
-                                                .allMatch(other -> clustersWithReplicas(other).isEmpty()));
+                                                .allMatch(other ->
+                                                        clustersWithReplicas(other).isEmpty()));
     }
 
     /**
- * Returns the placements to reschedule when a workload changes: those whose required terms match it, and those that its required anti-affinity matches.
- * @param changedLabels the workload's labels; if empty, every term that targets its namespace is assumed to match
- */
-    public Set<ResourceKey> affectedBy(ResourceKey changed, Optional<Map<String, String>> changedLabels) {
+     * Returns the placements to reschedule when a workload changes: those whose required terms
+     * match it, and those that its required anti-affinity matches.
+     *
+     * @param changedLabels the workload's labels; if empty, every term that targets its namespace
+     *     is assumed to match
+     */
+    public Set<ResourceKey> affectedBy(
+            ResourceKey changed, Optional<Map<String, String>> changedLabels) {
         Set<ResourceKey> affected = new TreeSet<>();
         for (Placement other : withTermsTargeting(changed.namespace())) {
             if (changedLabels.isEmpty()
-                    || anyTermMatches(requiredAffinity(other), other, changed.namespace(), changedLabels.get())
-                    || anyTermMatches(requiredAntiAffinity(other), other, changed.namespace(), changedLabels.get())) {
+                    || anyTermMatches(
+                            requiredAffinity(other),
+                            other,
+                            changed.namespace(),
+                            changedLabels.get())
+                    || anyTermMatches(
+                            requiredAntiAffinity(other),
+                            other,
+                            changed.namespace(),
+                            changedLabels.get())) {
                 affected.add(other.key());
             }
         }
-        Optional.ofNullable(placementsByNamespace.getOrDefault(changed.namespace(), Map.of()).get(changed))
+        Optional.ofNullable(
+                        placementsByNamespace
+                                .getOrDefault(changed.namespace(), Map.of())
+                                .get(changed))
                 .ifPresent(placement ->
                         requiredAntiAffinity(placement)
-                                .forEach(term -> affected.addAll(matching(term, changed).keySet())));
+                                .forEach(
+                                        term -> affected.addAll(matching(term, changed).keySet())));
         affected.remove(changed);
         return affected;
     }
 
     /**
- * Returns the placements with direct or transitive required affinity to a workload. This detects affinity cycles, so the search is skipped if the workload has no required affinity itself.
- */
+     * Returns the placements with direct or transitive required affinity to a workload. This
+     * detects affinity cycles, so the search is skipped if the workload has no required affinity
+     * itself.
+     */
     private Set<ResourceKey> transitiveDependents(Workload workload, PlacementPolicy policy) {
         Set<ResourceKey> dependents = new HashSet<>();
         if (policy.spec().workloadAffinity().required().isEmpty()) {
@@ -177,7 +201,8 @@ public final class WorkloadAffinityIndex {
                     target.equals(self) ? workload.labels() : labels.apply(target);
             for (Placement other : withTermsTargeting(target.namespace())) {
                 if (!dependents.contains(other.key())
-                        && anyTermMatches(requiredAffinity(other), other, target.namespace(), targetLabels)) {
+                        && anyTermMatches(
+                                requiredAffinity(other), other, target.namespace(), targetLabels)) {
                     dependents.add(other.key());
                     toVisit.add(other.key());
                 }
@@ -186,16 +211,17 @@ public final class WorkloadAffinityIndex {
         return dependents;
     }
 
-    /**
- * Returns the placements, other than {@code self}, that a term matches.
- */
+    /** Returns the placements, other than {@code self}, that a term matches. */
     private Map<ResourceKey, Placement> matching(WorkloadAffinityTerm term, ResourceKey self) {
         List<Namespace> targets = term.effectiveNamespaces(self.namespace());
         Collection<Namespace> namespaces =
-                targets.contains(WorkloadAffinityTerm.ALL_NAMESPACES) ? placementsByNamespace.keySet() : targets;
+                targets.contains(WorkloadAffinityTerm.ALL_NAMESPACES)
+                        ? placementsByNamespace.keySet()
+                        : targets;
         Map<ResourceKey, Placement> matches = new HashMap<>();
         for (Namespace namespace : namespaces) {
-            placementsByNamespace.getOrDefault(namespace, Map.of())
+            placementsByNamespace
+                    .getOrDefault(namespace, Map.of())
                     .forEach((key, other) -> {
                         if (!key.equals(self) && term.labelSelector().matches(labels.apply(key))) {
                             matches.put(key, other);
@@ -205,15 +231,16 @@ public final class WorkloadAffinityIndex {
         return matches;
     }
 
-    /**
- * Returns the placements whose required terms target a namespace.
- */
+    /** Returns the placements whose required terms target a namespace. */
     private List<Placement> withTermsTargeting(Namespace namespace) {
         return Stream.of(namespace, WorkloadAffinityTerm.ALL_NAMESPACES)
                 .flatMap(target -> constrainedByNamespace.getOrDefault(target, Set.of()).stream())
                 .distinct()
                 .flatMap(key ->
-                        Stream.ofNullable(placementsByNamespace.getOrDefault(key.namespace(), Map.of()).get(key)))
+                        Stream.ofNullable(
+                                placementsByNamespace
+                                        .getOrDefault(key.namespace(), Map.of())
+                                        .get(key)))
                 .toList();
     }
 

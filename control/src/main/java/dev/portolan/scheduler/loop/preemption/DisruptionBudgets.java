@@ -1,9 +1,5 @@
 package dev.portolan.scheduler.loop.preemption;
 
-import dev.portolan.scheduler.loop.workload.PodTemplate;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.placement.ClusterReplicas;
@@ -13,18 +9,23 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.workload.PodTemplate;
 
 import java.util.Optional;
 
 /**
- * Evaluates the PodDisruptionBudgets that limit preemption. A budget applies to the sum of a workload's replicas in all member clusters. A malformed budget allows no disruption.
+ * Evaluates the PodDisruptionBudgets that limit preemption. A budget applies to the sum of a
+ * workload's replicas in all member clusters. A malformed budget allows no disruption.
  */
 record DisruptionBudgets(ClusterCache cache, WorkloadCache workloads) {
     private static final int PERCENT = 100;
 
-/**
- * Returns the number of replicas that a placement may lose under all budgets that select its pods.
- */
+    /**
+     * Returns the number of replicas that a placement may lose under all budgets that select its
+     * pods.
+     */
     int disruptionsAllowed(Placement placement) {
         int placed = placement.spec().clusters().stream().mapToInt(ClusterReplicas::replicas).sum();
         int desired = placement.spec().replicas();
@@ -50,13 +51,14 @@ record DisruptionBudgets(ClusterCache cache, WorkloadCache workloads) {
         JsonNode minAvailable = budget.at("spec", "minAvailable");
         JsonNode maxUnavailable = budget.at("spec", "maxUnavailable");
         return maxUnavailable.isMissingNode()
-                ? placed - (minAvailable.isMissingNode() ? 1 : resolveIntOrPercent(minAvailable, desired))
+                ? placed
+                        - (minAvailable.isMissingNode()
+                                ? 1
+                                : resolveIntOrPercent(minAvailable, desired))
                 : resolveIntOrPercent(maxUnavailable, desired) - Math.max(0, desired - placed);
     }
 
-    /**
- * Resolves an absolute number, or a percentage of {@code total} rounded up.
- */
+    /** Resolves an absolute number, or a percentage of {@code total} rounded up. */
     private static int resolveIntOrPercent(JsonNode value, int total) {
         String text = value.asText();
         return text.endsWith("%")

@@ -1,13 +1,5 @@
 package dev.portolan.scheduler.loop.preemption;
 
-import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.view.SchedulingView;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
-import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -15,6 +7,13 @@ import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.scheduler.loop.queue.GracePeriodTimers;
+import dev.portolan.scheduler.loop.view.SchedulingView;
+import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -27,14 +26,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Selects lower-priority replicas to evict for a workload that does not fit (the preemptor). The search prefers few victims of the lowest priority, and respects {@link DisruptionBudgets}. The freed capacity is nominated for the preemptor: no other workload gets it while the victims' pods terminate.
- * 
- * <p>Workloads with protected volumes are never victims. Gang members never preempt, because the rest of the gang might still not fit. Not thread-safe.
+ * Selects lower-priority replicas to evict for a workload that does not fit (the preemptor). The
+ * search prefers few victims of the lowest priority, and respects {@link DisruptionBudgets}. The
+ * freed capacity is nominated for the preemptor: no other workload gets it while the victims' pods
+ * terminate.
+ *
+ * <p>Workloads with protected volumes are never victims. Gang members never preempt, because the
+ * rest of the gang might still not fit. Not thread-safe.
  */
 public final class PreemptionPlanner {
-    /**
- * The age at which a nomination is dropped and victims are selected again.
- */
+    /** The age at which a nomination is dropped and victims are selected again. */
     static final Duration NOMINATION_TIMEOUT = Duration.ofMinutes(5);
 
     private static final int MAX_CANDIDATES = 2_000;
@@ -47,20 +48,20 @@ public final class PreemptionPlanner {
     private final SchedulingView view;
 
     /**
- * Briefly keeps a nomination that looks invalid, because members report terminated pods and free capacity separately.
- */
+     * Briefly keeps a nomination that looks invalid, because members report terminated pods and
+     * free capacity separately.
+     */
     private final GracePeriodTimers nominationGrace;
 
-    /**
- * Replicas of one placement to evict from one cluster.
- */
+    /** Replicas of one placement to evict from one cluster. */
     public record Victim(Placement placement, ClusterName cluster, int replicas) {}
 
     /**
- * The outcome of a search for victims.
- * @param nominated the preemptor's additional replicas that will fit after the evictions
- * @param victims the new evictions; empty if an earlier nomination is kept
- */
+     * The outcome of a search for victims.
+     *
+     * @param nominated the preemptor's additional replicas that will fit after the evictions
+     * @param victims the new evictions; empty if an earlier nomination is kept
+     */
     public record PreemptionResult(List<ClusterReplicas> nominated, List<Victim> victims) {
         static final PreemptionResult NONE = new PreemptionResult(List.of(), List.of());
     }
@@ -81,11 +82,14 @@ public final class PreemptionPlanner {
     }
 
     /**
- * Returns the victims and the nomination for a workload. Both are empty if preemption is unnecessary, forbidden or of no use.
- * @param key the preemptor's placement, which must not be in flight
- * @param plan the scheduler's plan without preemption
- */
-    public PreemptionResult selectVictims(ResourceKey key, SelectedWorkload preemptor, Plan plan, Instant now) {
+     * Returns the victims and the nomination for a workload. Both are empty if preemption is
+     * unnecessary, forbidden or of no use.
+     *
+     * @param key the preemptor's placement, which must not be in flight
+     * @param plan the scheduler's plan without preemption
+     */
+    public PreemptionResult selectVictims(
+            ResourceKey key, SelectedWorkload preemptor, Plan plan, Instant now) {
         if (plan.unplaced() == 0) {
             nominationGrace.remove(key);
             return PreemptionResult.NONE;
@@ -94,8 +98,13 @@ public final class PreemptionPlanner {
                 cache.placement(key)
                         .filter(placement ->
                                 !placement.status().nominated().isEmpty()
-                                        && now.isBefore(placement.spec().madeAt().plus(NOMINATION_TIMEOUT)));
-        boolean nominationValid = nominee.isPresent() && isNominationValid(key, preemptor, plan, nominee.get(), now);
+                                        && now.isBefore(
+                                                placement
+                                                        .spec()
+                                                        .madeAt()
+                                                        .plus(NOMINATION_TIMEOUT)));
+        boolean nominationValid =
+                nominee.isPresent() && isNominationValid(key, preemptor, plan, nominee.get(), now);
         if (nominationValid) {
             nominationGrace.remove(key);
         }
@@ -113,20 +122,34 @@ public final class PreemptionPlanner {
         if (minUnplaced >= plan.unplaced()) {
             return PreemptionResult.NONE;
         }
-        List<Victim> chosen = reprieve(preemptor, shortestSufficientPrefix(preemptor, candidates, minUnplaced, now), minUnplaced, now);
+        List<Victim> chosen =
+                reprieve(
+                        preemptor,
+                        shortestSufficientPrefix(preemptor, candidates, minUnplaced, now),
+                        minUnplaced,
+                        now);
         return new PreemptionResult(nominated(planWithout(preemptor, chosen, now), plan), chosen);
     }
 
     /**
- * Returns true if the nominated replicas will fit once all terminating pods are gone. They may not if a victim's commit was refused or lost.
- */
+     * Returns true if the nominated replicas will fit once all terminating pods are gone. They may
+     * not if a victim's commit was refused or lost.
+     */
     private boolean isNominationValid(
-            ResourceKey key, SelectedWorkload preemptor, Plan plan, Placement nominee, Instant now) {
+            ResourceKey key,
+            SelectedWorkload preemptor,
+            Plan plan,
+            Placement nominee,
+            Instant now) {
         int nominated =
                 nominee.status().nominated().stream().mapToInt(ClusterReplicas::replicas).sum();
         Plan afterTermination =
                 view.decide(
-                        decider, preemptor.workload(), preemptor.policy(), view.terminatingExcept(key), now);
+                        decider,
+                        preemptor.workload(),
+                        preemptor.policy(),
+                        view.terminatingExcept(key),
+                        now);
         return afterTermination.unplaced() <= plan.unplaced() - nominated;
     }
 
@@ -147,11 +170,13 @@ public final class PreemptionPlanner {
                             && placement.spec().request().pods() > 0
                             && !inFlight.contains(key)
                             && volumes.applicationFor(placement.workload()).isEmpty()) {
-                        for (ClusterReplicas unit : units(placement, budgets.disruptionsAllowed(placement))) {
+                        for (ClusterReplicas unit :
+                                units(placement, budgets.disruptionsAllowed(placement))) {
                             candidates.add(
                                     new Candidate(
                                             priority,
-                                            new Victim(placement, unit.cluster(), unit.replicas())));
+                                            new Victim(
+                                                    placement, unit.cluster(), unit.replicas())));
                         }
                     }
                 });
@@ -180,9 +205,11 @@ public final class PreemptionPlanner {
     }
 
     /**
- * Finds, by binary search, the shortest prefix of the candidates that helps as much as evicting all of them.
- */
-    private List<Victim> shortestSufficientPrefix(SelectedWorkload preemptor, List<Victim> candidates, int minUnplaced, Instant now) {
+     * Finds, by binary search, the shortest prefix of the candidates that helps as much as evicting
+     * all of them.
+     */
+    private List<Victim> shortestSufficientPrefix(
+            SelectedWorkload preemptor, List<Victim> candidates, int minUnplaced, Instant now) {
         int tooFew = 0;
         int enough = candidates.size();
         while (enough - tooFew > 1) {
@@ -196,10 +223,9 @@ public final class PreemptionPlanner {
         return candidates.subList(0, enough);
     }
 
-    /**
- * Drops victims that turn out to be unnecessary, starting with the highest priority.
- */
-    private List<Victim> reprieve(SelectedWorkload preemptor, List<Victim> victims, int minUnplaced, Instant now) {
+    /** Drops victims that turn out to be unnecessary, starting with the highest priority. */
+    private List<Victim> reprieve(
+            SelectedWorkload preemptor, List<Victim> victims, int minUnplaced, Instant now) {
         Map<Object, Victim> groups = new LinkedHashMap<>();
         for (Victim victim : victims) {
             groups.merge(
@@ -212,7 +238,9 @@ public final class PreemptionPlanner {
                                     first.replicas() + second.replicas()));
         }
         List<Victim> chosen = new ArrayList<>(groups.values());
-        for (int i = chosen.size() - 1, tried = 0; i >= 0 && tried < MAX_REPRIEVE_ATTEMPTS; i--, tried++) {
+        for (int i = chosen.size() - 1, tried = 0;
+                i >= 0 && tried < MAX_REPRIEVE_ATTEMPTS;
+                i--, tried++) {
             Victim reprieved = chosen.remove(i);
             if (unplacedWithout(preemptor, chosen, now) > minUnplaced) {
                 chosen.add(i, reprieved);

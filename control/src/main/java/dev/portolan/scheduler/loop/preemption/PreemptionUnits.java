@@ -1,23 +1,25 @@
 package dev.portolan.scheduler.loop.preemption;
 
-import dev.portolan.scheduler.loop.workload.WorkloadReader;
-
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.resource.Document;
+import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a workload's replicas in each cluster into the smallest groups that preemption can evict. Pure.
+ * Splits a workload's replicas in each cluster into the smallest groups that preemption can evict.
+ * Pure.
  */
 final class PreemptionUnits {
     private PreemptionUnits() {}
 
     /**
- * Returns one unit per replica, or one per cluster for a Job or CronJob, which is not scaled. A StatefulSet that deletes claims on a scale-down has no units.
- * @param budget the maximum number of replicas in all units together
- */
+     * Returns one unit per replica, or one per cluster for a Job or CronJob, which is not scaled. A
+     * StatefulSet that deletes claims on a scale-down has no units.
+     *
+     * @param budget the maximum number of replicas in all units together
+     */
     static List<ClusterReplicas> of(Document template, List<ClusterReplicas> shares, int budget) {
         if (template.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
                 .equals("Delete")) {
@@ -28,7 +30,9 @@ final class PreemptionUnits {
         int remainingBudget = budget;
         for (ClusterReplicas share : shares) {
             int size = indivisible ? share.replicas() : 1;
-            for (int taken = 0; taken < share.replicas() && size <= remainingBudget; taken += size) {
+            for (int taken = 0;
+                    taken < share.replicas() && size <= remainingBudget;
+                    taken += size) {
                 units.add(new ClusterReplicas(share.cluster(), size));
                 remainingBudget -= size;
             }

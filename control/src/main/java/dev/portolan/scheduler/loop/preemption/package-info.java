@@ -1,5 +1,6 @@
 /**
- * Chooses lower-priority replicas to evict when a workload does not fit, within PodDisruptionBudgets.
+ * Chooses lower-priority replicas to evict when a workload does not fit, within
+ * PodDisruptionBudgets.
  */
 @NullMarked
 package dev.portolan.scheduler.loop.preemption;

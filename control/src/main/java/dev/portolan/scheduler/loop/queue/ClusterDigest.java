@@ -3,9 +3,9 @@ package dev.portolan.scheduler.loop.queue;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
-import dev.portolan.model.cluster.MemberStorageClass;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.quantity.ResourceVector;
 
@@ -17,9 +17,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A coarse summary of the properties of a member cluster that affect scheduling. The work queue compares digests instead of raw status reports, so that measurement jitter does not trigger rescheduling.
- * @param freeTenths free capacity by resource, in tenths of the allocatable amount; two extra entries hold total CPU and memory
- * @param latencyMillis round-trip times to other members; a value is updated only if it changes by more than both 20% and 2 ms
+ * A coarse summary of the properties of a member cluster that affect scheduling. The work queue
+ * compares digests instead of raw status reports, so that measurement jitter does not trigger
+ * rescheduling.
+ *
+ * @param freeTenths free capacity by resource, in tenths of the allocatable amount; two extra
+ *     entries hold total CPU and memory
+ * @param latencyMillis round-trip times to other members; a value is updated only if it changes by
+ *     more than both 20% and 2 ms
  */
 record ClusterDigest(
         boolean ready,
@@ -38,11 +43,13 @@ record ClusterDigest(
     private static final int CAPACITY_BUCKETS = 10;
 
     /**
- * Summarizes a member. Round-trip times that are within the tolerance keep their value from the previous digest.
- */
+     * Summarizes a member. Round-trip times that are within the tolerance keep their value from the
+     * previous digest.
+     */
     static ClusterDigest of(MemberCluster member, Optional<ClusterDigest> previous) {
         Map<ClusterName, Double> latencyMillis = new TreeMap<>();
-        Map<ClusterName, Double> previousLatency = previous.map(ClusterDigest::latencyMillis).orElse(Map.of());
+        Map<ClusterName, Double> previousLatency =
+                previous.map(ClusterDigest::latencyMillis).orElse(Map.of());
         for (LatencySample sample : member.status().latency()) {
             Double old = previousLatency.get(sample.to());
             latencyMillis.put(
@@ -96,7 +103,8 @@ record ClusterDigest(
 
     private static boolean isWithinTolerance(double previousMillis, double currentMillis) {
         double difference = Math.abs(previousMillis - currentMillis);
-        return difference <= LATENCY_TOLERANCE_MILLIS || difference <= RELATIVE_LATENCY_TOLERANCE * previousMillis;
+        return difference <= LATENCY_TOLERANCE_MILLIS
+                || difference <= RELATIVE_LATENCY_TOLERANCE * previousMillis;
     }
 
     private static Map<String, Long> freeTenths(MemberCluster member) {
@@ -110,7 +118,8 @@ record ClusterDigest(
             tenths.put(
                     resource,
                     Math.ceilDiv(
-                            CAPACITY_BUCKETS * free.amount(resource), Math.max(1, allocatable.amount(resource))));
+                            CAPACITY_BUCKETS * free.amount(resource),
+                            Math.max(1, allocatable.amount(resource))));
         }
         tenths.put("total cpu", allocatable.cpu().value());
         tenths.put("total memory", allocatable.memory().value());

@@ -1,19 +1,20 @@
 package dev.portolan.scheduler.loop.queue;
 
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Estimates the CPU cost of scheduling a workload, for the {@link FairWorkQueue}. A simple decision costs 1. The estimate uses object sizes instead of a clock, so the loop stays deterministic. An instance is valid for one step of the loop.
+ * Estimates the CPU cost of scheduling a workload, for the {@link FairWorkQueue}. A simple decision
+ * costs 1. The estimate uses object sizes instead of a clock, so the loop stays deterministic. An
+ * instance is valid for one step of the loop.
  */
 final class DecisionCostEstimator {
     private static final int CEL_COST_PER_UNIT = 2_000;

@@ -1,12 +1,11 @@
 package dev.portolan.scheduler.loop.queue;
 
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +18,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The times at which replicas must leave a member cluster that is unreachable, keeps their pods pending, or refuses to create them. The scheduling loop computes them in every step and reschedules a placement when its deadline passes.
+ * The times at which replicas must leave a member cluster that is unreachable, keeps their pods
+ * pending, or refuses to create them. The scheduling loop computes them in every step and
+ * reschedules a placement when its deadline passes.
  */
 public final class EvictionDeadlines {
     private record Deadline(ResourceKey placement, Instant at) {}
@@ -27,10 +28,13 @@ public final class EvictionDeadlines {
     private final List<Deadline> deadlines = new ArrayList<>();
 
     /**
- * Collects the deadlines of all cached placements.
- * @param tolerationOf returns the time that a placement may stay on an unreachable cluster, or empty for no limit
- */
-    public EvictionDeadlines(ClusterCache cache, Function<ResourceKey, Optional<Duration>> tolerationOf) {
+     * Collects the deadlines of all cached placements.
+     *
+     * @param tolerationOf returns the time that a placement may stay on an unreachable cluster, or
+     *     empty for no limit
+     */
+    public EvictionDeadlines(
+            ClusterCache cache, Function<ResourceKey, Optional<Duration>> tolerationOf) {
         for (Placement placement : cache.withBlockedPods()) {
             placement.status().clusters().stream()
                     .flatMap(report ->
@@ -53,15 +57,14 @@ public final class EvictionDeadlines {
                     tolerationOf
                             .apply(entry.getKey())
                             .ifPresent(toleration ->
-                                    deadlines.add(new Deadline(entry.getKey(), since.plus(toleration))));
+                                    deadlines.add(
+                                            new Deadline(entry.getKey(), since.plus(toleration))));
                 }
             }
         }
     }
 
-    /**
- * Returns the placements with a deadline in the interval {@code (lastCheck, now]}.
- */
+    /** Returns the placements with a deadline in the interval {@code (lastCheck, now]}. */
     public List<ResourceKey> expiredBetween(Instant lastCheck, Instant now) {
         return deadlines.stream()
                 .filter(deadline -> deadline.at().isAfter(lastCheck) && !deadline.at().isAfter(now))

@@ -20,12 +20,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A work queue of placements that serves namespaces round-robin, so that the backlog of one delays another by at most one batch. A key is queued at most once. Deterministic and not thread-safe.
+ * A work queue of placements that serves namespaces round-robin, so that the backlog of one delays
+ * another by at most one batch. A key is queued at most once. Deterministic and not thread-safe.
  */
 public final class FairWorkQueue {
     /**
- * The total cost that one namespace may have in the current batch and in flight. A simple decision costs 1.
- */
+     * The total cost that one namespace may have in the current batch and in flight. A simple
+     * decision costs 1.
+     */
     static final int NAMESPACE_BUDGET = 256;
 
     /** The namespace that was served longest ago comes first. No queue is empty. */
@@ -58,7 +60,8 @@ public final class FairWorkQueue {
     }
 
     /** Removes up to {@code limit} keys that are not in flight, and returns them sorted. */
-    public List<ResourceKey> poll(int limit, Set<ResourceKey> inFlight, ToLongFunction<ResourceKey> cost) {
+    public List<ResourceKey> poll(
+            int limit, Set<ResourceKey> inFlight, ToLongFunction<ResourceKey> cost) {
         Deque<NamespaceCursor> cursors =
                 cursors(inFlight).limit(limit).collect(Collectors.toCollection(ArrayDeque::new));
         List<ResourceKey> batch = new ArrayList<>();

@@ -13,21 +13,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One-shot timers that let placements wait briefly, either for their dependencies to be placed or for nominated capacity to appear in a member's report. Not thread-safe.
+ * One-shot timers that let placements wait briefly, either for their dependencies to be placed or
+ * for nominated capacity to appear in a member's report. Not thread-safe.
  */
 public final class GracePeriodTimers {
     static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
     private final Map<ResourceKey, Instant> startTimes = new TreeMap<>();
 
-    /**
- * The keys that {@link #pollExpired} has not returned yet.
- */
+    /** The keys that {@link #pollExpired} has not returned yet. */
     private final Set<ResourceKey> armed = new TreeSet<>();
 
     /**
- * Returns true during a placement's grace period, and starts the period if there is none. After expiry, removes the timer and returns false.
- */
+     * Returns true during a placement's grace period, and starts the period if there is none. After
+     * expiry, removes the timer and returns false.
+     */
     public boolean shouldWait(ResourceKey key, Instant now) {
         Instant startedAt = startTimes.get(key);
         if (startedAt == null) {
@@ -56,11 +56,10 @@ public final class GracePeriodTimers {
         return List.copyOf(startTimes.keySet());
     }
 
-    /**
- * Returns the placements whose grace period has expired, each only once.
- */
+    /** Returns the placements whose grace period has expired, each only once. */
     public List<ResourceKey> pollExpired(Instant now) {
-        List<ResourceKey> expired = armed.stream().filter(key -> !now.isBefore(deadlineOf(key))).toList();
+        List<ResourceKey> expired =
+                armed.stream().filter(key -> !now.isBefore(deadlineOf(key))).toList();
         expired.forEach(armed::remove);
         return expired;
     }

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Exponential backoff for placements whose commit was refused or failed. Not thread-safe.
- */
+/** Exponential backoff for placements whose commit was refused or failed. Not thread-safe. */
 public final class RetryQueue {
     static final Duration INITIAL_BACKOFF = Duration.ofMillis(50);
     public static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
@@ -20,17 +18,20 @@ public final class RetryQueue {
     private record Retry(int attempts, boolean releasesCapacity, Optional<Instant> dueAt) {}
 
     /**
- * The placements whose backoff has elapsed.
- * @param anyReleasesCapacity true if one of the failed commits would have released capacity that other workloads may be waiting for
- */
+     * The placements whose backoff has elapsed.
+     *
+     * @param anyReleasesCapacity true if one of the failed commits would have released capacity
+     *     that other workloads may be waiting for
+     */
     public record DueRetries(List<ResourceKey> placements, boolean anyReleasesCapacity) {}
 
     private final Map<ResourceKey, Retry> retries = new HashMap<>();
 
     /**
- * Schedules a retry, and doubles the delay for the next one.
- * @param releasesCapacity true if the failed commit would have released capacity
- */
+     * Schedules a retry, and doubles the delay for the next one.
+     *
+     * @param releasesCapacity true if the failed commit would have released capacity
+     */
     public void schedule(ResourceKey key, boolean releasesCapacity, Instant now) {
         int attempts = Optional.ofNullable(retries.get(key)).map(Retry::attempts).orElse(0);
         Duration delay = INITIAL_BACKOFF.multipliedBy(1L << Math.min(attempts, MAX_DOUBLINGS));
@@ -46,22 +47,26 @@ public final class RetryQueue {
         retries.clear();
     }
 
-    /**
- * Returns the retries that are due, once for each call of {@link #schedule}.
- */
+    /** Returns the retries that are due, once for each call of {@link #schedule}. */
     public DueRetries pollDue(Instant now) {
         List<ResourceKey> due =
                 retries.entrySet().stream()
                         .filter(entry ->
-                                entry.getValue().dueAt().filter(dueAt -> !dueAt.isAfter(now)).isPresent())
+                                entry.getValue()
+                                        .dueAt()
+                                        .filter(dueAt -> !dueAt.isAfter(now))
+                                        .isPresent())
                         .map(Map.Entry::getKey)
                         .sorted()
                         .toList();
         boolean anyReleasesCapacity =
-                due.stream().map(retries::get).anyMatch(retry -> retry != null && retry.releasesCapacity());
+                due.stream()
+                        .map(retries::get)
+                        .anyMatch(retry -> retry != null && retry.releasesCapacity());
         due.forEach(key ->
                 retries.computeIfPresent(
-                        key, (unused, retry) -> new Retry(retry.attempts(), false, Optional.empty())));
+                        key,
+                        (unused, retry) -> new Retry(retry.attempts(), false, Optional.empty())));
         return new DueRetries(due, anyReleasesCapacity);
     }
 

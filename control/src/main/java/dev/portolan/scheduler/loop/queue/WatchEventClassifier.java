@@ -1,9 +1,5 @@
 package dev.portolan.scheduler.loop.queue;
 
-import dev.portolan.scheduler.loop.cache.AdoptableWorkloads;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.access.PolicyAuthor;
@@ -13,6 +9,9 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.workload.JobOutcome;
+import dev.portolan.scheduler.loop.cache.AdoptableWorkloads;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 
 import java.util.HashMap;
 import java.util.List;
@@ -20,47 +19,31 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Determines which placements a watch event may invalidate. Routine status updates and measurement jitter do not reschedule fully placed workloads. To recognise them, the classifier keeps a {@link ClusterDigest} of each member. Not thread-safe.
+ * Determines which placements a watch event may invalidate. Routine status updates and measurement
+ * jitter do not reschedule fully placed workloads. To recognise them, the classifier keeps a {@link
+ * ClusterDigest} of each member. Not thread-safe.
  */
 public final class WatchEventClassifier {
     private final Map<ClusterName, ClusterDigest> digests = new HashMap<>();
 
-    /**
- * The placements to reschedule after an event.
- */
+    /** The placements to reschedule after an event. */
     public enum Scope {
         NOTHING,
-        /**
- * The placement of the changed template.
- */
+        /** The placement of the changed template. */
         OBJECT,
-        /**
- * The placements of the changed object and of the workloads that depend on it.
- */
+        /** The placements of the changed object and of the workloads that depend on it. */
         DEPENDENTS,
-        /**
- * The changed Placement itself.
- */
+        /** The changed Placement itself. */
         PLACEMENT,
-        /**
- * The workload of the changed ProtectedApplication.
- */
+        /** The workload of the changed ProtectedApplication. */
         APPLICATION,
-        /**
- * The placements that are short of capacity.
- */
+        /** The placements that are short of capacity. */
         UNPLACED,
-        /**
- * All placements whose policy reschedules when a cluster joins or becomes ready again.
- */
+        /** All placements whose policy reschedules when a cluster joins or becomes ready again. */
         CLUSTER_JOINED,
-        /**
- * All placements whose policy reschedules when a cluster's properties change.
- */
+        /** All placements whose policy reschedules when a cluster's properties change. */
         CLUSTER_CHANGED,
-        /**
- * All placements in the namespace of the changed policy.
- */
+        /** All placements in the namespace of the changed policy. */
         NAMESPACE,
         EVERYTHING
     }
@@ -69,17 +52,16 @@ public final class WatchEventClassifier {
         digests.clear();
     }
 
-    /**
- * Records a member's current state, for comparison with later events.
- */
+    /** Records a member's current state, for comparison with later events. */
     void recordBaseline(MemberCluster member) {
         digests.put(member.name(), ClusterDigest.of(member, Optional.empty()));
     }
 
     /**
- * Returns the scope of an event.
- * @param cache a cache that has already applied the event
- */
+     * Returns the scope of an event.
+     *
+     * @param cache a cache that has already applied the event
+     */
     Scope classify(WatchEvent event, ClusterCache cache) {
         ResourceType type = event.object().key().type();
         if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
@@ -155,8 +137,9 @@ public final class WatchEventClassifier {
     }
 
     /**
- * Returns true if a Placement was deleted, or its clusters or requests changed. This may free capacity or satisfy the affinity of an unplaced workload.
- */
+     * Returns true if a Placement was deleted, or its clusters or requests changed. This may free
+     * capacity or satisfy the affinity of an unplaced workload.
+     */
     static boolean mayFreeCapacity(WatchEvent event) {
         return event.type() != WatchEvent.Type.ADDED
                 && (differs(event, "spec", "clusters") || differs(event, "spec", "request"));
@@ -181,8 +164,9 @@ public final class WatchEventClassifier {
     }
 
     /**
- * Returns true if the event changes the field at {@code path}. Creations and deletions always count as changes.
- */
+     * Returns true if the event changes the field at {@code path}. Creations and deletions always
+     * count as changes.
+     */
     static boolean differs(WatchEvent event, String... path) {
         if (event.type() != WatchEvent.Type.MODIFIED || event.previous().isEmpty()) {
             return true;

@@ -1,19 +1,18 @@
 package dev.portolan.scheduler.loop.queue;
 
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.view.SchedulingView;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
-
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
-import dev.portolan.model.policy.RescheduleTriggers;
 import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.RescheduleTriggers;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+import dev.portolan.scheduler.loop.view.SchedulingView;
 
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -26,12 +25,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The queue of placements that must be scheduled again because one of their inputs changed. Like a Kubernetes controller's event handlers, it maps each watch event to the affected keys. Not thread-safe.
+ * The queue of placements that must be scheduled again because one of their inputs changed. Like a
+ * Kubernetes controller's event handlers, it maps each watch event to the affected keys. Not
+ * thread-safe.
  */
 public final class WorkQueue {
     /**
- * Beyond this number, all placements are queued instead. Bounds memory on a follower node, which never polls.
- */
+     * Beyond this number, all placements are queued instead. Bounds memory on a follower node,
+     * which never polls.
+     */
     private static final int MAX_AFFINITY_CHANGES = 10_000;
 
     private final ClusterCache cache;
@@ -43,27 +45,29 @@ public final class WorkQueue {
     private final FairWorkQueue queue = new FairWorkQueue();
     private final Set<AffinityChange> affinityChanges = new LinkedHashSet<>();
 
-    /**
- * True if capacity may have become available since the last poll.
- */
+    /** True if capacity may have become available since the last poll. */
     private boolean capacityFreed;
 
     /**
- * A change of a workload's clusters or labels, which may affect workloads that have affinity or anti-affinity to it.
- * @param labels the workload's labels, or empty if they are no longer known
- */
+     * A change of a workload's clusters or labels, which may affect workloads that have affinity or
+     * anti-affinity to it.
+     *
+     * @param labels the workload's labels, or empty if they are no longer known
+     */
     private record AffinityChange(ResourceKey placement, Optional<Map<String, String>> labels) {}
 
-    public WorkQueue(ClusterCache cache, WorkloadCache workloads, InFlightPlacements inFlight, SchedulingView view) {
+    public WorkQueue(
+            ClusterCache cache,
+            WorkloadCache workloads,
+            InFlightPlacements inFlight,
+            SchedulingView view) {
         this.cache = cache;
         this.workloads = workloads;
         this.inFlight = inFlight;
         this.view = view;
     }
 
-    /**
- * Discards all state and queues every placement. Called after the store is listed.
- */
+    /** Discards all state and queues every placement. Called after the store is listed. */
     public void reset() {
         classifier.clear();
         capacityLimited.clear();
@@ -73,9 +77,10 @@ public final class WorkQueue {
     }
 
     /**
- * Queues the placements that a change affects, and returns the scope of the change.
- * @param event a change that the {@link ClusterCache} has already applied
- */
+     * Queues the placements that a change affects, and returns the scope of the change.
+     *
+     * @param event a change that the {@link ClusterCache} has already applied
+     */
     public WatchEventClassifier.Scope onEvent(WatchEvent event) {
         ResourceKey key = event.object().key();
         addNamespaces(cache.permissions().invalidate(key));
@@ -99,7 +104,8 @@ public final class WorkQueue {
                 }
                 capacityFreed |= WatchEventClassifier.mayFreeCapacity(event);
             }
-            case APPLICATION -> placementProtectedBy(key).ifPresentOrElse(queue::add, this::addEverything);
+            case APPLICATION ->
+                    placementProtectedBy(key).ifPresentOrElse(queue::add, this::addEverything);
             case UNPLACED -> capacityFreed = true;
             case CLUSTER_JOINED -> addEverythingExcept(triggers -> !triggers.whenClusterJoins());
             case CLUSTER_CHANGED -> addEverythingExcept(triggers -> !triggers.whenClusterChanges());
@@ -109,9 +115,7 @@ public final class WorkQueue {
         return scope;
     }
 
-    /**
- * Tracks both the old and the new labels, because affinity terms may match either.
- */
+    /** Tracks both the old and the new labels, because affinity terms may match either. */
     private void trackLabelChange(WatchEvent event) {
         event.previous()
                 .filter(before ->
@@ -120,7 +124,9 @@ public final class WorkQueue {
                         Stream.of(before, event.object())
                                 .map(object -> Optional.of(object.content().labels()))
                                 .map(labels ->
-                                        new AffinityChange(WorkloadCache.placementKeyOf(event.object()), labels))
+                                        new AffinityChange(
+                                                WorkloadCache.placementKeyOf(event.object()),
+                                                labels))
                                 .forEach(this::track));
     }
 
@@ -141,8 +147,9 @@ public final class WorkQueue {
     }
 
     /**
- * Queues every placement, except fully placed ones whose policy opts out through {@code spec.decideAgain}.
- */
+     * Queues every placement, except fully placed ones whose policy opts out through {@code
+     * spec.decideAgain}.
+     */
     private void addEverythingExcept(Predicate<RescheduleTriggers> optsOut) {
         Set<String> optedOutPolicies =
                 cache.policies().values().stream()
@@ -161,8 +168,9 @@ public final class WorkQueue {
     }
 
     /**
- * Queues the objects in the given namespaces, and all cluster-scoped objects, which include the Namespaces themselves.
- */
+     * Queues the objects in the given namespaces, and all cluster-scoped objects, which include the
+     * Namespaces themselves.
+     */
     private void addNamespaces(Set<Namespace> namespaces) {
         if (!namespaces.isEmpty()) {
             workloads.placementKeys().stream()
@@ -181,26 +189,22 @@ public final class WorkQueue {
         queue.addAll(placements);
     }
 
-    /**
- * Makes the next poll queue all placements that are short of capacity.
- */
+    /** Makes the next poll queue all placements that are short of capacity. */
     public void onCapacityFreed() {
         capacityFreed = true;
     }
 
-    /**
- * Removes and returns up to {@code limit} placements that are not in flight.
- */
+    /** Removes and returns up to {@code limit} placements that are not in flight. */
     public List<ResourceKey> poll(int limit) {
         addAffectedByAffinity();
         addWaitingForCapacity();
         return queue.poll(
-                Math.max(0, limit), inFlight.keys(), new DecisionCostEstimator(cache, workloads)::estimate);
+                Math.max(0, limit),
+                inFlight.keys(),
+                new DecisionCostEstimator(cache, workloads)::estimate);
     }
 
-/**
- * Returns true if a queued placement can be polled now.
- */
+    /** Returns true if a queued placement can be polled now. */
     public boolean hasReady() {
         return queue.hasReady(inFlight.keys());
     }
@@ -210,15 +214,13 @@ public final class WorkQueue {
     }
 
     /**
- * Records whether the latest plan for a placement, committed or not, was limited by capacity.
- */
+     * Records whether the latest plan for a placement, committed or not, was limited by capacity.
+     */
     public void onDecision(ResourceKey placement, Plan plan) {
         capacityLimited.update(placement, plan);
     }
 
-    /**
- * Stops retrying a dropped placement when capacity is freed.
- */
+    /** Stops retrying a dropped placement when capacity is freed. */
     public void forget(ResourceKey placement) {
         capacityLimited.remove(placement);
     }

@@ -1,8 +1,5 @@
 package dev.portolan.scheduler.loop.rebalancing;
 
-import dev.portolan.scheduler.loop.commit.PlacementRenderer;
-
-import dev.portolan.scheduler.loop.rebalancing.RebalanceStateMachine.Transition;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
@@ -11,9 +8,9 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlanCommitter;
-import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.rebalance.Rebalance;
 import dev.portolan.model.rebalance.RebalancePreview;
+import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -24,6 +21,8 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.scheduler.loop.commit.PlacementRenderer;
+import dev.portolan.scheduler.loop.rebalancing.RebalanceStateMachine.Transition;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +38,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The controller for {@link Rebalance} objects. On the leader, it polls them once per second and commits the next wave of moves. Like any scheduling decision, a move is checked against capacity at commit, recorded as an event, and added to the placement's history.
+ * The controller for {@link Rebalance} objects. On the leader, it polls them once per second and
+ * commits the next wave of moves. Like any scheduling decision, a move is checked against capacity
+ * at commit, recorded as an event, and added to the placement's history.
  */
 public final class RebalanceController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceController.class);
@@ -119,7 +120,8 @@ public final class RebalanceController implements AutoCloseable {
 
     private void reconcileAll(Term term) {
         for (StoredObject object :
-                store.list(ResourceType.REBALANCES, Namespace.NONE, ReadConsistency.LOCAL).items()) {
+                store.list(ResourceType.REBALANCES, Namespace.NONE, ReadConsistency.LOCAL)
+                        .items()) {
             try {
                 reconcile(object, term);
             } catch (StoreException e) {
@@ -134,7 +136,10 @@ public final class RebalanceController implements AutoCloseable {
         Instant now = clock.instant();
         Optional<Transition> transition =
                 RebalanceStateMachine.next(
-                        Rebalance.read(object.content()), this::findPlacement, planner::propose, now);
+                        Rebalance.read(object.content()),
+                        this::findPlacement,
+                        planner::propose,
+                        now);
         if (transition.isPresent() && tryWriteStatus(object, transition.get().status())) {
             LOG.info(
                     "event=rebalance name={} phase={} wave={} message=\"{}\"",
@@ -153,7 +158,8 @@ public final class RebalanceController implements AutoCloseable {
                         ResourceType.PLACEMENTS,
                         Namespace.of(name.substring(0, slash)),
                         name.substring(slash + 1));
-        return store.get(key, ReadConsistency.LOCAL).map(object -> Placement.read(object.content()));
+        return store.get(key, ReadConsistency.LOCAL)
+                .map(object -> Placement.read(object.content()));
     }
 
     private boolean tryWriteStatus(StoredObject object, Rebalance.Status status) {
@@ -174,10 +180,16 @@ public final class RebalanceController implements AutoCloseable {
                         .add(move));
         byPlacement.forEach((key, placementMoves) ->
                 store.get(key, ReadConsistency.LOCAL)
-                        .ifPresent(stored -> commitMoves(stored, placementMoves, rebalanceName, term, now)));
+                        .ifPresent(stored ->
+                                commitMoves(stored, placementMoves, rebalanceName, term, now)));
     }
 
-    private void commitMoves(StoredObject stored, List<ReplicaMove> moves, String rebalanceName, Term term, Instant now) {
+    private void commitMoves(
+            StoredObject stored,
+            List<ReplicaMove> moves,
+            String rebalanceName,
+            Term term,
+            Instant now) {
         Placement placement = Placement.read(stored.content());
         Map<ClusterName, Integer> shares = new TreeMap<>();
         placement.spec().clusters().forEach(share -> shares.put(share.cluster(), share.replicas()));

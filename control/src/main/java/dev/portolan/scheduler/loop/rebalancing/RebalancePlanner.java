@@ -1,23 +1,22 @@
 package dev.portolan.scheduler.loop.rebalancing;
 
-import dev.portolan.scheduler.loop.cache.ChangeTracker;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.policy.PolicyMatcher;
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.view.SchedulingView;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import dev.portolan.control.state.FederationState;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.PlacementPolicy;
-import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.MoveProposer;
-import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.RebalancePreview;
+import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.policy.PolicyMatcher;
+import dev.portolan.scheduler.loop.view.SchedulingView;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -26,7 +25,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Builds the input of the rebalancing algorithm from a snapshot of the store, and returns the proposed moves. Only movable workloads are offered. This excludes gangs, workloads with affinity relations, pinned volumes or a pending nomination, and those whose policy sets {@code avoidDisruption}.
+ * Builds the input of the rebalancing algorithm from a snapshot of the store, and returns the
+ * proposed moves. Only movable workloads are offered. This excludes gangs, workloads with affinity
+ * relations, pinned volumes or a pending nomination, and those whose policy sets {@code
+ * avoidDisruption}.
  */
 public final class RebalancePlanner implements RebalancePreview {
     private final MoveProposer proposer;
@@ -75,7 +77,8 @@ public final class RebalancePlanner implements RebalancePreview {
         return proposer.propose(view.fleetView(), requests, budget, clock.instant());
     }
 
-    private static boolean isMovable(ClusterCache cache, Workload workload, PlacementPolicy policy) {
+    private static boolean isMovable(
+            ClusterCache cache, Workload workload, PlacementPolicy policy) {
         return workload.gang().isEmpty()
                 && !workload.isPinnedToVolumes(policy)
                 && !policy.spec().replicas().avoidDisruption()

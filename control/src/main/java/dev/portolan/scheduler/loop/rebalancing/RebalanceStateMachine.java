@@ -2,12 +2,12 @@ package dev.portolan.scheduler.loop.rebalancing;
 
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.rebalance.RebalanceBudget;
-import dev.portolan.model.rebalance.ReplicaMove;
-import dev.portolan.model.rebalance.RebalanceProposal;
 import dev.portolan.model.rebalance.Rebalance;
 import dev.portolan.model.rebalance.Rebalance.Phase;
 import dev.portolan.model.rebalance.Rebalance.Status;
+import dev.portolan.model.rebalance.RebalanceBudget;
+import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.resource.ResourceKey;
 
 import java.time.Duration;
@@ -19,26 +19,25 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Computes the next transition of a {@link Rebalance}. Moves happen in waves, and each wave waits until the previous one is ready. All progress is in the object's status, so a new leader resumes where the previous one stopped. Pure.
+ * Computes the next transition of a {@link Rebalance}. Moves happen in waves, and each wave waits
+ * until the previous one is ready. All progress is in the object's status, so a new leader resumes
+ * where the previous one stopped. Pure.
  */
 final class RebalanceStateMachine {
-    /**
- * The rebalance stops if moved workloads are not ready within this time.
- */
+    /** The rebalance stops if moved workloads are not ready within this time. */
     static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
 
     private RebalanceStateMachine() {}
 
-    /**
- * A status to write, and the moves to commit after that write succeeds.
- */
+    /** A status to write, and the moves to commit after that write succeeds. */
     record Transition(List<ReplicaMove> moves, Status status) {}
 
     /**
- * Returns the next transition, or empty if there is nothing to do yet.
- * @param placements looks up a placement by "namespace/name"
- * @param planner proposes moves; called only when a wave is due
- */
+     * Returns the next transition, or empty if there is nothing to do yet.
+     *
+     * @param placements looks up a placement by "namespace/name"
+     * @param planner proposes moves; called only when a wave is due
+     */
     static Optional<Transition> next(
             Rebalance rebalance,
             Function<String, Optional<Placement>> placements,
@@ -53,7 +52,8 @@ final class RebalanceStateMachine {
                                 .filter(name ->
                                         placements
                                                 .apply(name)
-                                                .filter(placement -> !areAllReplicasReady(placement))
+                                                .filter(placement ->
+                                                        !areAllReplicasReady(placement))
                                                 .isPresent())
                                 .toList();
                 if (notReady.isEmpty()) {
@@ -65,7 +65,10 @@ final class RebalanceStateMachine {
                                 finish(
                                         status,
                                         Phase.Stopped,
-                                        "moved workloads are not ready after " + READY_TIMEOUT.toMinutes() + " minutes: " + String.join(", ", notReady),
+                                        "moved workloads are not ready after "
+                                                + READY_TIMEOUT.toMinutes()
+                                                + " minutes: "
+                                                + String.join(", ", notReady),
                                         now));
             }
             case Done, Stopped ->
@@ -78,13 +81,17 @@ final class RebalanceStateMachine {
     }
 
     private static Transition startWave(
-            Rebalance.Spec spec, Status status, Function<RebalanceBudget, RebalanceProposal> planner, Instant now) {
+            Rebalance.Spec spec,
+            Status status,
+            Function<RebalanceBudget, RebalanceProposal> planner,
+            Instant now) {
         if (status.waves() >= spec.waves()) {
             return finish(status, Phase.Done, "reached the limit of spec.waves", now);
         }
         // Plan all remaining waves, because the first may pay off only through later ones.
         List<List<ReplicaMove>> waves =
-                planner.apply(new RebalanceBudget(spec.replicas(), spec.waves() - status.waves())).waves();
+                planner.apply(new RebalanceBudget(spec.replicas(), spec.waves() - status.waves()))
+                        .waves();
         if (waves.isEmpty()) {
             return finish(status, Phase.Done, "no move is worth what it costs", now);
         }

@@ -1,18 +1,15 @@
 package dev.portolan.scheduler.loop.status;
 
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Maintains the status of placement policies: the {@code Accepted} condition and the number of selected objects. Updates are coalesced to at most one per second for each policy. Not thread-safe.
+ * Maintains the status of placement policies: the {@code Accepted} condition and the number of
+ * selected objects. Updates are coalesced to at most one per second for each policy. Not
+ * thread-safe.
  */
 public final class PolicyStatusReporter {
     static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -33,20 +32,15 @@ public final class PolicyStatusReporter {
     private Optional<Instant> nextReportAt = Optional.empty();
     private boolean dirty;
 
-    
-
-    /**
- * Records the policy that now applies to a placement, or that none does.
- */
+    /** Records the policy that now applies to a placement, or that none does. */
     public void recordMatch(ResourceKey placement, Optional<ResourceKey> policy, Instant now) {
         policy.ifPresentOrElse(
-                key -> policyByPlacement.put(placement, key), () -> policyByPlacement.remove(placement));
+                key -> policyByPlacement.put(placement, key),
+                () -> policyByPlacement.remove(placement));
         scheduleReport(now);
     }
 
-    /**
- * Requests a report because a policy may have been added or changed.
- */
+    /** Requests a report because a policy may have been added or changed. */
     public void markDirty() {
         dirty = true;
     }
@@ -110,8 +104,11 @@ public final class PolicyStatusReporter {
                                 : "Invalid",
                         parseError.orElse(
                                 selectedCount == 0
-                                        ? "no object matches, or other policies take precedence for all matching objects"
-                                        : "applies to " + selectedCount + (selectedCount == 1 ? " object" : " objects")),
+                                        ? "no object matches, or other policies take precedence for"
+                                                + " all matching objects"
+                                        : "applies to "
+                                                + selectedCount
+                                                + (selectedCount == 1 ? " object" : " objects")),
                         now);
         Document updated =
                 policy.content()
@@ -122,6 +119,7 @@ public final class PolicyStatusReporter {
                         });
         return updated.at("status").equals(policy.content().at("status"))
                 ? Optional.empty()
-                : Optional.of(new SchedulingEffect.WriteStatus(policy.key(), updated, policy.revision()));
+                : Optional.of(
+                        new SchedulingEffect.WriteStatus(policy.key(), updated, policy.revision()));
     }
 }

@@ -1,15 +1,14 @@
 package dev.portolan.scheduler.loop.status;
 
-import dev.portolan.scheduler.loop.view.QuotaUsageTracker;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import dev.portolan.model.policy.PlacementQuota;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.view.QuotaUsageTracker;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes the current usage to the status of each PlacementQuota. Updates are coalesced to at most one per second for each quota. Not thread-safe.
+ * Writes the current usage to the status of each PlacementQuota. Updates are coalesced to at most
+ * one per second for each quota. Not thread-safe.
  */
 public final class QuotaStatusReporter {
     static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -26,9 +26,7 @@ public final class QuotaStatusReporter {
     private Optional<Instant> nextReportAt = Optional.empty();
     private boolean dirty = true;
 
-    /**
- * Requests a report if objects of this type affect quota usage.
- */
+    /** Requests a report if objects of this type affect quota usage. */
     public void onObjectChanged(ResourceType type) {
         dirty |=
                 type.equals(ResourceType.PLACEMENTS)
@@ -36,9 +34,7 @@ public final class QuotaStatusReporter {
                         || type.equals(ResourceType.MEMBER_CLUSTERS);
     }
 
-    /**
- * Requests a report unconditionally.
- */
+    /** Requests a report unconditionally. */
     public void markDirty() {
         dirty = true;
     }

@@ -1,8 +1,5 @@
 package dev.portolan.scheduler.loop.status;
 
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.SkippedObjectReporter;
 import dev.portolan.model.placement.Placement;
@@ -13,6 +10,8 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.MessageText;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reports workloads that the scheduling loop skips because they are invalid or their decision threw an exception. The template gets an event and the Placement, if any, a condition, both with the reason {@code SetAside}. The last decision stays in effect. Not thread-safe.
+ * Reports workloads that the scheduling loop skips because they are invalid or their decision threw
+ * an exception. The template gets an event and the Placement, if any, a condition, both with the
+ * reason {@code SetAside}. The last decision stays in effect. Not thread-safe.
  */
 public final class SkippedWorkloadReporter {
     public static final String REASON = SkippedObjectReporter.REASON;
@@ -35,7 +36,8 @@ public final class SkippedWorkloadReporter {
         this.cache = cache;
     }
 
-    public void report(ResourceKey placement, StoredObject template, RuntimeException cause, Instant now) {
+    public void report(
+            ResourceKey placement, StoredObject template, RuntimeException cause, Instant now) {
         boolean expected =
                 cause instanceof DocumentException || cause instanceof ExpressionCostException;
         String origin =
@@ -55,7 +57,9 @@ public final class SkippedWorkloadReporter {
                 MessageText.abbreviate(
                         cause + "; the placement stays as it is until this is corrected");
         if (!message.equals(lastMessages.put(placement, message))) {
-            pendingEffects.add(new SchedulingEffect.RecordEvent(template, EventSink.Severity.Warning, REASON, message));
+            pendingEffects.add(
+                    new SchedulingEffect.RecordEvent(
+                            template, EventSink.Severity.Warning, REASON, message));
         }
         if (cache.placement(placement).isEmpty()) {
             return;

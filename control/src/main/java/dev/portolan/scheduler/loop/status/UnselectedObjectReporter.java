@@ -1,14 +1,13 @@
 package dev.portolan.scheduler.loop.status;
 
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.workload.PlaceableObjects;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +21,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Records one {@code NotSelected} warning event for each object that no policy selects. The warning waits for a grace period, because a policy, or a workload that depends on the object, may be applied just after it. Not thread-safe.
+ * Records one {@code NotSelected} warning event for each object that no policy selects. The warning
+ * waits for a grace period, because a policy, or a workload that depends on the object, may be
+ * applied just after it. Not thread-safe.
  */
 public final class UnselectedObjectReporter {
     static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
@@ -34,8 +35,10 @@ public final class UnselectedObjectReporter {
     private final Set<ResourceKey> warned = new HashSet<>();
 
     public void add(ResourceKey placement, StoredObject template, Instant now) {
-        if (PlaceableObjects.shouldWarnIfUnselected(template.key()) && !warned.contains(placement)) {
-            pending.putIfAbsent(placement, new PendingWarning(template.key(), now.plus(GRACE_PERIOD)));
+        if (PlaceableObjects.shouldWarnIfUnselected(template.key())
+                && !warned.contains(placement)) {
+            pending.putIfAbsent(
+                    placement, new PendingWarning(template.key(), now.plus(GRACE_PERIOD)));
         }
     }
 

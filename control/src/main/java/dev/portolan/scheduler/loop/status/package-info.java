@@ -1,5 +1,6 @@
 /**
- * Feedback for users: the status of policies and quotas, and warnings about objects that are not scheduled.
+ * Feedback for users: the status of policies and quotas, and warnings about objects that are not
+ * scheduled.
  */
 @NullMarked
 package dev.portolan.scheduler.loop.status;

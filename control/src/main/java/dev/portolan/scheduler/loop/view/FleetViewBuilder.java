@@ -1,13 +1,11 @@
 package dev.portolan.scheduler.loop.view;
 
-import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.ReservedCapacity;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
@@ -15,6 +13,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,17 +27,18 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Maintains the {@link FleetView} that the scheduling algorithm reads: the member clusters, the capacity that stored and in-flight placements hold on them, and the locations of services. Updates are incremental, so each decision sees the previous one. Not thread-safe.
+ * Maintains the {@link FleetView} that the scheduling algorithm reads: the member clusters, the
+ * capacity that stored and in-flight placements hold on them, and the locations of services.
+ * Updates are incremental, so each decision sees the previous one. Not thread-safe.
  */
 final class FleetViewBuilder {
     /**
- * Sorted by name. All views share this instance until a member changes, which lets the scheduler reuse work.
- */
+     * Sorted by name. All views share this instance until a member changes, which lets the
+     * scheduler reuse work.
+     */
     private List<MemberCluster> members = List.of();
 
-    /**
- * Parallel to {@code members}.
- */
+    /** Parallel to {@code members}. */
     private List<ClusterTotals> memberTotals = List.of();
 
     private final Map<ClusterName, ClusterTotals> totalsByCluster = new HashMap<>();
@@ -48,15 +48,11 @@ final class FleetViewBuilder {
     private final Map<ServiceRef, Map<ClusterName, Integer>> memberEndpoints = new TreeMap<>();
     private final WorkloadAffinityIndex affinityIndex;
 
-    /**
- * The resources that placements hold on one cluster, which need not be a current member.
- */
+    /** The resources that placements hold on one cluster, which need not be a current member. */
     private static final class ClusterTotals {
         private ReservedCapacity reserved = ReservedCapacity.NONE;
 
-        /**
- * Usage beyond the reservations, by pods that are about to terminate.
- */
+        /** Usage beyond the reservations, by pods that are about to terminate. */
         private ResourceVector terminating = ResourceVector.ZERO;
 
         ReservedCapacity reserved() {
@@ -64,7 +60,9 @@ final class FleetViewBuilder {
         }
 
         void add(ResourceVector pending, ResourceVector total) {
-            reserved = new ReservedCapacity(reserved.pending().plus(pending), reserved.total().plus(total));
+            reserved =
+                    new ReservedCapacity(
+                            reserved.pending().plus(pending), reserved.total().plus(total));
         }
 
         void addTerminating(ResourceVector used) {
@@ -78,16 +76,15 @@ final class FleetViewBuilder {
             Map<ClusterName, ResourceVector> releasing) {}
 
     /**
- * Creates a builder without members or placements.
- * @param affinityIndex an empty index, which this builder keeps up to date
- */
+     * Creates a builder without members or placements.
+     *
+     * @param affinityIndex an empty index, which this builder keeps up to date
+     */
     FleetViewBuilder(WorkloadAffinityIndex affinityIndex) {
         this.affinityIndex = affinityIndex;
     }
 
-    /**
- * Replaces all member clusters.
- */
+    /** Replaces all member clusters. */
     void setMembers(Collection<MemberCluster> reports) {
         members =
                 List.copyOf(
@@ -98,8 +95,9 @@ final class FleetViewBuilder {
     }
 
     /**
- * Replaces the ready endpoint counts that members report. They locate services that no placement backs.
- */
+     * Replaces the ready endpoint counts that members report. They locate services that no
+     * placement backs.
+     */
     void setServices(Collection<MemberService> services) {
         memberEndpoints.clear();
         for (MemberService service : services) {
@@ -112,9 +110,12 @@ final class FleetViewBuilder {
     }
 
     /**
- * Adds a placement that is not tracked yet.
- * @param replaced the stored placement, if {@code placement} is still in flight. Its reservations still count: the commit may be refused, and the state machine checks only a cluster's totals, so it would not notice an overcommitted node
- */
+     * Adds a placement that is not tracked yet.
+     *
+     * @param replaced the stored placement, if {@code placement} is still in flight. Its
+     *     reservations still count: the commit may be refused, and the state machine checks only a
+     *     cluster's totals, so it would not notice an overcommitted node
+     */
     void put(Placement placement, Optional<Placement> replaced, Optional<Workload> workload) {
         ResourceKey key = placement.key();
         var releasing = replaced.map(stored -> releasing(stored, placement)).orElse(Map.of());
@@ -128,9 +129,7 @@ final class FleetViewBuilder {
         });
     }
 
-    /**
- * Removes a placement, if it is tracked.
- */
+    /** Removes a placement, if it is tracked. */
     void remove(ResourceKey key) {
         TrackedPlacement removed = placements.remove(key);
         if (removed == null) {
@@ -146,24 +145,29 @@ final class FleetViewBuilder {
                 });
     }
 
-    private static Set<ResourceKey> entriesFor(Map<ServiceRef, Set<ResourceKey>> index, ServiceRef ref) {
+    private static Set<ResourceKey> entriesFor(
+            Map<ServiceRef, Set<ResourceKey>> index, ServiceRef ref) {
         return index.computeIfAbsent(ref, key -> new TreeSet<>());
     }
 
     /**
- * Returns the view for scheduling one workload, limited to the services that it calls or backs.
- */
+     * Returns the view for scheduling one workload, limited to the services that it calls or backs.
+     */
     FleetView viewFor(Workload workload, PlacementPolicy policy, Revision basedOn) {
         ResourceKey key = Placement.key(workload.ref());
         Map<ServiceRef, Map<ClusterName, Integer>> services = new TreeMap<>();
         workload.calls()
-                .forEach(ref -> services.put(ref, replicasByCluster(ref, backendsByService, Optional.of(key))));
+                .forEach(ref ->
+                        services.put(
+                                ref, replicasByCluster(ref, backendsByService, Optional.of(key))));
         workload.calls().stream()
                 .filter(ref -> backendsByService.getOrDefault(ref, Set.of()).isEmpty())
                 .forEach(ref -> services.put(ref, memberEndpoints.getOrDefault(ref, Map.of())));
         Map<ServiceRef, Map<ClusterName, Integer>> callers = new TreeMap<>();
         workload.serves()
-                .forEach(ref -> callers.put(ref, replicasByCluster(ref, callersByService, Optional.of(key))));
+                .forEach(ref ->
+                        callers.put(
+                                ref, replicasByCluster(ref, callersByService, Optional.of(key))));
         return new FleetView(
                 basedOn,
                 members,
@@ -173,15 +177,20 @@ final class FleetViewBuilder {
                 affinityIndex.relatedWorkloads(workload, policy));
     }
 
-    /**
- * Returns the view with all services, for rebalancing.
- */
+    /** Returns the view with all services, for rebalancing. */
     FleetView view(Revision basedOn) {
         Map<ServiceRef, Map<ClusterName, Integer>> services = new TreeMap<>(memberEndpoints);
-        backendsByService.keySet()
-                .forEach(ref -> services.put(ref, replicasByCluster(ref, backendsByService, Optional.empty())));
+        backendsByService
+                .keySet()
+                .forEach(ref ->
+                        services.put(
+                                ref, replicasByCluster(ref, backendsByService, Optional.empty())));
         Map<ServiceRef, Map<ClusterName, Integer>> callers = new TreeMap<>();
-        callersByService.keySet().forEach(ref -> callers.put(ref, replicasByCluster(ref, callersByService, Optional.empty())));
+        callersByService
+                .keySet()
+                .forEach(ref ->
+                        callers.put(
+                                ref, replicasByCluster(ref, callersByService, Optional.empty())));
         return new FleetView(
                 basedOn,
                 members,
@@ -196,8 +205,9 @@ final class FleetViewBuilder {
     }
 
     /**
- * Returns, per cluster, the resources that placements have released but their pods still use. One placement is left out.
- */
+     * Returns, per cluster, the resources that placements have released but their pods still use.
+     * One placement is left out.
+     */
     Map<ClusterName, ResourceVector> terminatingExcept(ResourceKey excluded) {
         Map<ClusterName, ResourceVector> terminating = new TreeMap<>();
         totalsByCluster.forEach((cluster, totals) -> terminating.put(cluster, totals.terminating));
@@ -211,16 +221,17 @@ final class FleetViewBuilder {
     }
 
     /**
- * Returns true if all services that a workload calls, and all its required affinity targets, are placed.
- */
+     * Returns true if all services that a workload calls, and all its required affinity targets,
+     * are placed.
+     */
     boolean areDependenciesPlaced(Workload workload, PlacementPolicy policy) {
         return workload.calls().stream().allMatch(this::hasReplicas)
                 && !affinityIndex.lacksAffinityTarget(workload, policy);
     }
 
     /**
- * Returns true if a placement backs the service, or a member reports ready endpoints for it.
- */
+     * Returns true if a placement backs the service, or a member reports ready endpoints for it.
+     */
     private boolean hasReplicas(ServiceRef service) {
         return memberEndpoints.getOrDefault(service, Map.of()).values().stream()
                         .anyMatch(count -> count > 0)
@@ -247,10 +258,11 @@ final class FleetViewBuilder {
         return replicas;
     }
 
-/**
- * Updates the totals with a placement's reserved, observed and nominated resources.
- * @param sign 1 to add them, -1 to subtract them
- */
+    /**
+     * Updates the totals with a placement's reserved, observed and nominated resources.
+     *
+     * @param sign 1 to add them, -1 to subtract them
+     */
     private void addToTotals(Placement placement, int sign) {
         Map<ClusterName, ResourceVector> observed = new HashMap<>();
         placement
@@ -266,12 +278,14 @@ final class FleetViewBuilder {
                     .add(excessOver(reserved, used).times(sign), reserved.max(used).times(sign));
         }
         for (ClusterReplicas share : placement.status().nominated()) {
-            ResourceVector nominated = placement.spec().request().times((long) sign * share.replicas());
+            ResourceVector nominated =
+                    placement.spec().request().times((long) sign * share.replicas());
             totalsOf(share.cluster()).add(nominated, nominated);
         }
         observed.forEach(
                 (cluster, used) -> totalsOf(cluster).add(ResourceVector.ZERO, used.times(sign)));
-        terminatingUsage(placement).forEach((cluster, used) -> totalsOf(cluster).addTerminating(used.times(sign)));
+        terminatingUsage(placement)
+                .forEach((cluster, used) -> totalsOf(cluster).addTerminating(used.times(sign)));
     }
 
     private static Map<ClusterName, ResourceVector> terminatingUsage(Placement placement) {

@@ -1,11 +1,5 @@
 package dev.portolan.scheduler.loop.view;
 
-import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
-import dev.portolan.scheduler.loop.cache.PluginResponseCache;
-import dev.portolan.scheduler.loop.volume.VolumeClaimLocator;
-import dev.portolan.scheduler.loop.volume.VolumeClaimIndex;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import dev.portolan.model.access.PlacePermission;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -19,23 +13,37 @@ import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.PluginResponseCache;
+import dev.portolan.scheduler.loop.volume.ProtectedVolumeLocator;
+import dev.portolan.scheduler.loop.volume.VolumeClaimIndex;
+import dev.portolan.scheduler.loop.volume.VolumeClaimLocator;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Builds the scheduling algorithm's request for one workload from the loop's caches, and adjusts the policy to the workload's kind and volumes.
+ * Builds the scheduling algorithm's request for one workload from the loop's caches, and adjusts
+ * the policy to the workload's kind and volumes.
+ *
  * @param quotas quota usage, including decisions in flight
  */
-record PlacementRequestFactory(ClusterCache cache, QuotaUsageTracker quotas, PluginResponseCache pluginResponses, VolumeClaimIndex claims) {
+record PlacementRequestFactory(
+        ClusterCache cache,
+        QuotaUsageTracker quotas,
+        PluginResponseCache pluginResponses,
+        VolumeClaimIndex claims) {
     PlacementRequest create(
-            Workload workload, PlacementPolicy policy, Map<ClusterName, ResourceVector> freedCapacity) {
+            Workload workload,
+            PlacementPolicy policy,
+            Map<ClusterName, ResourceVector> freedCapacity) {
         ProtectedVolumeLocator volumes = cache.protectedVolumes();
         PlacePermission permission = cache.permissions().permissionFor(policy, workload.ref());
         Optional<Placement> current = startingPoint(workload, permission);
         ClaimLocations locations =
-                new VolumeClaimLocator(workload, current, cache.members().values(), claims).locate();
+                new VolumeClaimLocator(workload, current, cache.members().values(), claims)
+                        .locate();
         return new PlacementRequest(
                 workload,
                 effectivePolicy(adjustForKind(policy, workload.ref()), workload, volumes),
@@ -57,8 +65,9 @@ record PlacementRequestFactory(ClusterCache cache, QuotaUsageTracker quotas, Plu
     }
 
     /**
- * Returns the placement to start from. Adoptable copies count only if the policy may use their clusters; otherwise adoption would keep replicas on a forbidden cluster.
- */
+     * Returns the placement to start from. Adoptable copies count only if the policy may use their
+     * clusters; otherwise adoption would keep replicas on a forbidden cluster.
+     */
     private Optional<Placement> startingPoint(Workload workload, PlacePermission permission) {
         return cache.startingPoint(workload)
                 .filter(start ->
@@ -94,7 +103,9 @@ record PlacementRequestFactory(ClusterCache cache, QuotaUsageTracker quotas, Plu
                             rule.allOrNothing(),
                             true));
         }
-        return ref.kind().equals("DaemonSet") ? withReplicaRule(policy, ReplicaRule.DUPLICATE) : policy;
+        return ref.kind().equals("DaemonSet")
+                ? withReplicaRule(policy, ReplicaRule.DUPLICATE)
+                : policy;
     }
 
     private boolean isReady(ClusterName name) {
@@ -104,8 +115,9 @@ record PlacementRequestFactory(ClusterCache cache, QuotaUsageTracker quotas, Plu
     }
 
     /**
- * Duplicates objects without pods to all eligible clusters, and restricts a writer of protected volumes to one cluster.
- */
+     * Duplicates objects without pods to all eligible clusters, and restricts a writer of protected
+     * volumes to one cluster.
+     */
     private static PlacementPolicy effectivePolicy(
             PlacementPolicy policy, Workload workload, ProtectedVolumeLocator volumes) {
         if (workload.request().pods() == 0) {
@@ -129,10 +141,13 @@ record PlacementRequestFactory(ClusterCache cache, QuotaUsageTracker quotas, Plu
                         ? VolumeAffinity.None
                         : VolumeAffinity.Required;
         return new PlacementPolicy(
-                policy.namespace(), policy.name(), policy.spec().withReplicaRule(oneCluster, affinity));
+                policy.namespace(),
+                policy.name(),
+                policy.spec().withReplicaRule(oneCluster, affinity));
     }
 
     private static PlacementPolicy withReplicaRule(PlacementPolicy policy, ReplicaRule rule) {
-        return new PlacementPolicy(policy.namespace(), policy.name(), policy.spec().withReplicaRule(rule));
+        return new PlacementPolicy(
+                policy.namespace(), policy.name(), policy.spec().withReplicaRule(rule));
     }
 }

@@ -1,7 +1,5 @@
 package dev.portolan.scheduler.loop.view;
 
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.ReservationTotals;
@@ -10,6 +8,7 @@ import dev.portolan.model.policy.QuotaLimit;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,7 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Sums the resources that placements reserve in each namespace that has a PlacementQuota. Updates are incremental, so each decision sees the previous one. Not thread-safe.
+ * Sums the resources that placements reserve in each namespace that has a PlacementQuota. Updates
+ * are incremental, so each decision sees the previous one. Not thread-safe.
  */
 public final class QuotaUsageTracker {
     private final Collection<MemberCluster> members;
@@ -37,23 +37,20 @@ public final class QuotaUsageTracker {
         }
     }
 
-    /**
- * Adds or replaces a placement.
- */
+    /** Adds or replaces a placement. */
     void put(Placement placement) {
         if (!quotas.containsKey(placement.namespace())) {
             return;
         }
         ReservationTotals totals =
-                totalsByNamespace.computeIfAbsent(placement.namespace(), key -> new ReservationTotals());
+                totalsByNamespace.computeIfAbsent(
+                        placement.namespace(), key -> new ReservationTotals());
         remove(placement.key());
         placements.put(placement.key(), placement);
         totals.add(placement);
     }
 
-    /**
- * Removes a placement, if it is tracked.
- */
+    /** Removes a placement, if it is tracked. */
     void remove(ResourceKey key) {
         Placement removed = placements.remove(key);
         if (removed != null) {
@@ -62,11 +59,10 @@ public final class QuotaUsageTracker {
         }
     }
 
-    /**
- * Returns the quota limits that apply to a workload, with their current usage.
- */
+    /** Returns the quota limits that apply to a workload, with their current usage. */
     List<QuotaLimit> limitsFor(Workload workload) {
-        List<PlacementQuota> applicable = quotas.getOrDefault(workload.ref().namespace(), List.of());
+        List<PlacementQuota> applicable =
+                quotas.getOrDefault(workload.ref().namespace(), List.of());
         if (applicable.isEmpty() || workload.request().pods() == 0) {
             return List.of();
         }
@@ -78,9 +74,7 @@ public final class QuotaUsageTracker {
                 .toList();
     }
 
-    /**
- * Returns the status to publish for a quota.
- */
+    /** Returns the status to publish for a quota. */
     public PlacementQuota.Status status(PlacementQuota quota) {
         return quota.status(members, reservedIn(quota.namespace()));
     }

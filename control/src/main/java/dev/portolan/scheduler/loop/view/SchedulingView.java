@@ -1,13 +1,5 @@
 package dev.portolan.scheduler.loop.view;
 
-import dev.portolan.scheduler.loop.cache.ChangeTracker;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.batch.BatchOptimizer;
-import dev.portolan.scheduler.loop.volume.VolumeClaimIndex;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.FleetView;
@@ -19,13 +11,23 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.batch.BatchOptimizer;
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
+import dev.portolan.scheduler.loop.volume.VolumeClaimIndex;
 
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The state that a scheduling decision depends on besides its own workload: member clusters, reservations, quotas, volume claims and affinity. An in-flight placement overrides the stored one. The indexes are refreshed lazily and incrementally, so a decision does not pay for unchanged placements. Not thread-safe.
+ * The state that a scheduling decision depends on besides its own workload: member clusters,
+ * reservations, quotas, volume claims and affinity. An in-flight placement overrides the stored
+ * one. The indexes are refreshed lazily and incrementally, so a decision does not pay for unchanged
+ * placements. Not thread-safe.
  */
 public final class SchedulingView {
     private final ClusterCache cache;
@@ -38,10 +40,15 @@ public final class SchedulingView {
     private VolumeClaimIndex claims = new VolumeClaimIndex();
 
     /**
- * Creates a view of the given caches.
- * @param changes the tracker in which those caches record their changes
- */
-    public SchedulingView(ClusterCache cache, WorkloadCache workloads, InFlightPlacements inFlight, ChangeTracker changes) {
+     * Creates a view of the given caches.
+     *
+     * @param changes the tracker in which those caches record their changes
+     */
+    public SchedulingView(
+            ClusterCache cache,
+            WorkloadCache workloads,
+            InFlightPlacements inFlight,
+            ChangeTracker changes) {
         this.cache = cache;
         this.workloads = workloads;
         this.inFlight = inFlight;
@@ -51,17 +58,17 @@ public final class SchedulingView {
         this.quotas = new QuotaUsageTracker(cache);
     }
 
-    /**
- * Runs the scheduling algorithm for one workload, without reserving anything.
- */
-    public Plan decide(PlacementDecider decider, Workload workload, PlacementPolicy policy, Instant now) {
+    /** Runs the scheduling algorithm for one workload, without reserving anything. */
+    public Plan decide(
+            PlacementDecider decider, Workload workload, PlacementPolicy policy, Instant now) {
         return decide(decider, workload, policy, Map.of(), now);
     }
 
     /**
- * Runs the scheduling algorithm as if preemption had freed some capacity.
- * @param freedCapacity the resources to treat as free, by cluster
- */
+     * Runs the scheduling algorithm as if preemption had freed some capacity.
+     *
+     * @param freedCapacity the resources to treat as free, by cluster
+     */
     public Plan decide(
             PlacementDecider decider,
             Workload workload,
@@ -77,16 +84,17 @@ public final class SchedulingView {
     }
 
     /**
- * Returns, per cluster, the resources that placements have released but their pods still use. One placement is left out.
- */
+     * Returns, per cluster, the resources that placements have released but their pods still use.
+     * One placement is left out.
+     */
     public Map<ClusterName, ResourceVector> terminatingExcept(ResourceKey excluded) {
         refresh();
         return fleet.terminatingExcept(excluded);
     }
 
     /**
- * Returns the view for rebalancing, which includes the backends and callers of all services.
- */
+     * Returns the view for rebalancing, which includes the backends and callers of all services.
+     */
     public FleetView fleetView() {
         refresh();
         return fleet.view(cache.revision());
@@ -99,8 +107,9 @@ public final class SchedulingView {
     }
 
     /**
- * Returns true if a workload has no affinity terms, and no anti-affinity relates it to a placed workload.
- */
+     * Returns true if a workload has no affinity terms, and no anti-affinity relates it to a placed
+     * workload.
+     */
     public boolean hasNoAffinityRelations(Workload workload, PlacementPolicy policy) {
         refresh();
         return affinityIndex.relatedWorkloads(workload, policy).isEmpty()
@@ -108,16 +117,15 @@ public final class SchedulingView {
     }
 
     /**
- * Returns true if all services that a workload calls, and all its required affinity targets, are placed.
- */
+     * Returns true if all services that a workload calls, and all its required affinity targets,
+     * are placed.
+     */
     public boolean areDependenciesPlaced(Workload workload, PlacementPolicy policy) {
         refresh();
         return fleet.areDependenciesPlaced(workload, policy);
     }
 
-    /**
- * Returns true if more than half of a cluster's CPU or memory is in use or reserved.
- */
+    /** Returns true if more than half of a cluster's CPU or memory is in use or reserved. */
     public boolean isCrowded(ClusterName cluster) {
         refresh();
         MemberCluster member = cache.members().get(cluster);

@@ -1,5 +1,6 @@
 /**
- * Builds the scheduling algorithm's input from the caches: reserved capacity, service locations and quota usage. Start with {@code SchedulingView}.
+ * Builds the scheduling algorithm's input from the caches: reserved capacity, service locations and
+ * quota usage. Start with {@code SchedulingView}.
  */
 @NullMarked
 package dev.portolan.scheduler.loop.view;

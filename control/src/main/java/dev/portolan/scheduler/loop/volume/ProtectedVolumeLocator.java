@@ -14,10 +14,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Finds the clusters that hold copies of a workload's replicated volumes, from the status of its ProtectedApplication. Pure.
+ * Finds the clusters that hold copies of a workload's replicated volumes, from the status of its
+ * ProtectedApplication. Pure.
+ *
  * @param rpoByPolicy returns the recovery point objective of a ReplicationPolicy, given its name
  */
-public record ProtectedVolumeLocator(Collection<ProtectedApplication> applications, Function<String, Duration> rpoByPolicy) {
+public record ProtectedVolumeLocator(
+        Collection<ProtectedApplication> applications, Function<String, Duration> rpoByPolicy) {
     public Optional<ProtectedApplication> applicationFor(WorkloadRef ref) {
         return applications.stream()
                 .filter(application ->
@@ -28,8 +31,10 @@ public record ProtectedVolumeLocator(Collection<ProtectedApplication> applicatio
     }
 
     /**
- * Returns the copies with the primary first, or an empty list if there is no primary. Before any copy exists, a {@code usable} preferred member counts as the primary, because replication will start there.
- */
+     * Returns the copies with the primary first, or an empty list if there is no primary. Before
+     * any copy exists, a {@code usable} preferred member counts as the primary, because replication
+     * will start there.
+     */
     public List<VolumeLocation> locate(WorkloadRef ref, Predicate<ClusterName> usable) {
         Optional<ProtectedApplication> found = applicationFor(ref);
         if (found.isEmpty()) {
@@ -46,7 +51,9 @@ public record ProtectedVolumeLocator(Collection<ProtectedApplication> applicatio
             return List.of();
         }
         List<VolumeLocation> locations = new ArrayList<>();
-        locations.add(new VolumeLocation(primary.get(), true, Optional.of(Duration.ZERO), true, targetRpo));
+        locations.add(
+                new VolumeLocation(
+                        primary.get(), true, Optional.of(Duration.ZERO), true, targetRpo));
         for (ProtectedApplication.Replica replica : status.replicas()) {
             if (!primary.equals(Optional.of(replica.member()))) {
                 locations.add(

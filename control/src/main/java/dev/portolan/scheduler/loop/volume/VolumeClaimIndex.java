@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * An index of placements by the PersistentVolumeClaims that they mount, so that workloads that share a claim can be placed in the same cluster. Not thread-safe.
+ * An index of placements by the PersistentVolumeClaims that they mount, so that workloads that
+ * share a claim can be placed in the same cluster. Not thread-safe.
  */
 public final class VolumeClaimIndex {
     private final Map<ResourceKey, Map<String, Set<ClusterName>>> usersByClaim = new HashMap<>();
@@ -21,7 +22,8 @@ public final class VolumeClaimIndex {
     public void add(Placement placement) {
         List<ResourceKey> claims =
                 placement.spec().dependencies().stream()
-                        .filter(dependency -> dependency.plural().equals(ResourceType.VOLUME_CLAIMS.plural()))
+                        .filter(dependency ->
+                                dependency.plural().equals(ResourceType.VOLUME_CLAIMS.plural()))
                         .map(dependency -> dependency.key(placement.namespace()))
                         .toList();
         if (claims.isEmpty() || placement.replicasWithVolumes().isEmpty()) {

@@ -42,7 +42,8 @@ public record VolumeClaimLocator(
                         .filter(key -> key.type().equals(ResourceType.VOLUME_CLAIMS))
                         .toList();
         Map<String, Set<ClusterName>> shared = new HashMap<>();
-        claims.forEach(claim -> clustersHolding(claim).ifPresent(clusters -> shared.put(claim.name(), clusters)));
+        claims.forEach(claim ->
+                clustersHolding(claim).ifPresent(clusters -> shared.put(claim.name(), clusters)));
         boolean runsWithItsClaims =
                 !assignedClusters().isEmpty() && claims.stream().allMatch(this::wasMounted);
         return new ClaimLocations(
@@ -78,8 +79,9 @@ public record VolumeClaimLocator(
     }
 
     /**
- * Returns, per cluster, the number of StatefulSet replicas up to the highest ordinal that has a claim there. Kubernetes names such a claim TEMPLATE-STATEFULSET-ORDINAL.
- */
+     * Returns, per cluster, the number of StatefulSet replicas up to the highest ordinal that has a
+     * claim there. Kubernetes names such a claim TEMPLATE-STATEFULSET-ORDINAL.
+     */
     private Map<ClusterName, Integer> replicasWithClaims() {
         Map<ClusterName, Integer> replicas = new HashMap<>();
         for (VolumeRequirement template : workload.claimTemplates()) {

@@ -1,5 +1,6 @@
 /**
- * Locates a workload's persistent data: its PersistentVolumeClaims and the copies of its replicated volumes.
+ * Locates a workload's persistent data: its PersistentVolumeClaims and the copies of its replicated
+ * volumes.
  */
 @NullMarked
 package dev.portolan.scheduler.loop.volume;

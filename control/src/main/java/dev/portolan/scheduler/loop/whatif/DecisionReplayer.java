@@ -1,15 +1,5 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.scheduler.loop.cache.ChangeTracker;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.InitialPlacementBatch;
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.policy.PolicyMatcher;
-import dev.portolan.scheduler.loop.view.SchedulingView;
-import dev.portolan.scheduler.loop.cache.GangScheduling;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
-import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
@@ -23,6 +13,15 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.workload.Priority;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.InitialPlacementBatch;
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.GangScheduling;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
+import dev.portolan.scheduler.loop.cache.WorkloadCache.SelectedWorkload;
+import dev.portolan.scheduler.loop.policy.PolicyMatcher;
+import dev.portolan.scheduler.loop.view.SchedulingView;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +34,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Replays a past scheduling decision in order to explain it in full. The store's history supplies the state at the decision's base revision, and the other decisions that were in flight at the time. There is no result if the history no longer reaches that revision.
+ * Replays a past scheduling decision in order to explain it in full. The store's history supplies
+ * the state at the decision's base revision, and the other decisions that were in flight at the
+ * time. There is no result if the history no longer reaches that revision.
  */
 public final class DecisionReplayer implements PlacementExplainer {
     private final PlacementDecider decider;
@@ -85,20 +86,22 @@ public final class DecisionReplayer implements PlacementExplainer {
         if (target == null) {
             return Optional.empty();
         }
-        batch.forEach(batchMember -> workloads.pluginResponses().restore(batchMember.key(), batchMember.status().opinions()));
+        batch.forEach(batchMember ->
+                workloads
+                        .pluginResponses()
+                        .restore(batchMember.key(), batchMember.status().opinions()));
         SchedulingView view = new SchedulingView(cache, workloads, inFlight, changes);
         Instant decidedAt = placement.spec().madeAt();
         return !gangs.needsInitialPlacement(placement.key())
                 ? Optional.of(view.decide(decider, target.workload(), target.policy(), decidedAt))
                 : Optional.ofNullable(
-                        new InitialPlacementBatch(decider, view, inFlight, gangs, selected, decidedAt)
+                        new InitialPlacementBatch(
+                                        decider, view, inFlight, gangs, selected, decidedAt)
                                 .schedule(List.copyOf(selected.keySet()), key -> true)
                                 .get(placement.key()));
     }
 
-    /**
- * Returns the other placements whose spec the events created or changed.
- */
+    /** Returns the other placements whose spec the events created or changed. */
     private static List<Placement> decisionsIn(List<WatchEvent> laterEvents, ResourceKey except) {
         List<Placement> decisions = new ArrayList<>();
         for (WatchEvent event : laterEvents) {
@@ -123,10 +126,14 @@ public final class DecisionReplayer implements PlacementExplainer {
     }
 
     /**
- * Returns the initial placements of equal priority that were scheduled jointly with the given one, in decision order. A workload that was already placed forms a batch of its own.
- */
+     * Returns the initial placements of equal priority that were scheduled jointly with the given
+     * one, in decision order. A workload that was already placed forms a batch of its own.
+     */
     private static List<Placement> batchOf(
-            Placement placement, List<Placement> others, GangScheduling gangs, WorkloadCache workloads) {
+            Placement placement,
+            List<Placement> others,
+            GangScheduling gangs,
+            WorkloadCache workloads) {
         workloads.tryLoad(placement.key());
         if (!gangs.needsInitialPlacement(placement.key())) {
             return List.of(placement);
@@ -165,7 +172,8 @@ public final class DecisionReplayer implements PlacementExplainer {
                                             workloads
                                                     .get(key)
                                                     .map(workload ->
-                                                            new SelectedWorkload(template, workload, policy)))
+                                                            new SelectedWorkload(
+                                                                    template, workload, policy)))
                                     .ifPresent(candidate -> selected.put(key, candidate)));
         }
         return selected;

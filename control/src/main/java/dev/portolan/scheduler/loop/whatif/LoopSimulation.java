@@ -1,13 +1,8 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.scheduler.loop.step.SchedulingStep;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-import dev.portolan.scheduler.loop.SchedulingLoop;
-
+import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.StateTransition;
 import dev.portolan.control.state.StoreCommand;
-import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.StoreResult;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;
@@ -18,6 +13,10 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
+import dev.portolan.scheduler.loop.SchedulingLoop;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
+import dev.portolan.scheduler.loop.step.SchedulingStep;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -29,12 +28,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs the scheduling loop on a private copy of the state, in virtual time, for what-if queries and tests. Effects are applied synchronously by the real state machine; plugins are not called. Methods throw {@link IllegalStateException} if the loop does not converge. Not thread-safe.
+ * Runs the scheduling loop on a private copy of the state, in virtual time, for what-if queries and
+ * tests. Effects are applied synchronously by the real state machine; plugins are not called.
+ * Methods throw {@link IllegalStateException} if the loop does not converge. Not thread-safe.
  */
 public final class LoopSimulation {
     /**
- * The number of steps that one input may cause, in addition to an allowance for each stored object.
- */
+     * The number of steps that one input may cause, in addition to an allowance for each stored
+     * object.
+     */
     private static final int BASE_STEP_LIMIT = 1_000;
 
     private static final int STEP_LIMIT_PER_OBJECT = 10;
@@ -48,9 +50,10 @@ public final class LoopSimulation {
     private int writeCount;
 
     /**
- * Starts the loop as a newly elected leader and runs it until it is idle.
- * @param eventListener receives the Kubernetes events that the loop would record
- */
+     * Starts the loop as a newly elected leader and runs it until it is idle.
+     *
+     * @param eventListener receives the Kubernetes events that the loop would record
+     */
     public LoopSimulation(
             PlacementDecider decider,
             FederationState state,
@@ -63,7 +66,9 @@ public final class LoopSimulation {
         List<StoredObject> objects = new ArrayList<>();
         state.types().forEach(type -> objects.addAll(state.list(type, Namespace.NONE)));
         runUntilIdle(new SchedulingInput.Listed(state.revision(), objects));
-        runUntilIdle(new SchedulingInput.LeadershipChanged(Optional.of(new Term(state.term().value() + 1))));
+        runUntilIdle(
+                new SchedulingInput.LeadershipChanged(
+                        Optional.of(new Term(state.term().value() + 1))));
     }
 
     public FederationState state() {
@@ -74,34 +79,30 @@ public final class LoopSimulation {
         return now;
     }
 
-    /**
- * Returns the number of decisions that were committed.
- */
+    /** Returns the number of decisions that were committed. */
     public int commitCount() {
         return commitCount;
     }
 
-    /**
- * Returns the number of object changes that the loop has made, including commits.
- */
+    /** Returns the number of object changes that the loop has made, including commits. */
     public int writeCount() {
         return writeCount;
     }
 
-    /**
- * Applies a client's transaction and lets the loop react.
- */
+    /** Applies a client's transaction and lets the loop react. */
     public void write(List<Write> transaction) {
         writeAll(List.of(current -> transaction));
     }
 
     /**
- * Applies several transactions, each computed from the state after the previous one. The loop then sees all of them in one step.
- */
+     * Applies several transactions, each computed from the state after the previous one. The loop
+     * then sees all of them in one step.
+     */
     void writeAll(List<Function<FederationState, List<Write>>> changes) {
         List<WatchEvent> events = new ArrayList<>();
         for (Function<FederationState, List<Write>> change : changes) {
-            StateTransition stateTransition = state.apply(new StoreCommand.Transact(change.apply(state)));
+            StateTransition stateTransition =
+                    state.apply(new StoreCommand.Transact(change.apply(state)));
             state = stateTransition.next();
             events.addAll(stateTransition.events());
         }
@@ -110,9 +111,7 @@ public final class LoopSimulation {
         }
     }
 
-    /**
- * Advances virtual time, and wakes the loop at each time that it requests.
- */
+    /** Advances virtual time, and wakes the loop at each time that it requests. */
     public void advanceTime(Duration duration) {
         Instant end = now.plus(duration);
         for (int i = 0; wakeAt.isPresent() && !wakeAt.get().isAfter(end); i++) {
@@ -127,9 +126,7 @@ public final class LoopSimulation {
         return loop.preview(manifest, now);
     }
 
-    /**
- * Delivers an input, then executes effects and feeds back their results until none remain.
- */
+    /** Delivers an input, then executes effects and feeds back their results until none remain. */
     public void runUntilIdle(SchedulingInput first) {
         ArrayDeque<SchedulingInput> inputs = new ArrayDeque<>(List.of(first));
         for (int i = 0; !inputs.isEmpty(); i++) {
@@ -147,17 +144,22 @@ public final class LoopSimulation {
 
     private void checkStepLimit(int count, String description) {
         if (count > BASE_STEP_LIMIT + STEP_LIMIT_PER_OBJECT * state.size()) {
-            throw new IllegalStateException("the scheduling loop did not converge: " + count + " " + description);
+            throw new IllegalStateException(
+                    "the scheduling loop did not converge: " + count + " " + description);
         }
     }
 
     private List<SchedulingInput> execute(SchedulingEffect effect) {
         return switch (effect) {
             case SchedulingEffect.Commit commit -> {
-                StateTransition stateTransition = apply(new StoreCommand.CommitPlan(commit.commit()));
+                StateTransition stateTransition =
+                        apply(new StoreCommand.CommitPlan(commit.commit()));
                 commitCount += stateTransition.events().size();
-                StoreResult.PlanResult planResult = (StoreResult.PlanResult) stateTransition.result();
-                yield inputs(stateTransition.events(), new SchedulingInput.CommitCompleted(commit, planResult.outcome()));
+                StoreResult.PlanResult planResult =
+                        (StoreResult.PlanResult) stateTransition.result();
+                yield inputs(
+                        stateTransition.events(),
+                        new SchedulingInput.CommitCompleted(commit, planResult.outcome()));
             }
             case SchedulingEffect.Delete deletion ->
                     inputs(transact(Write.delete(deletion.key(), deletion.expectedRevision())));
@@ -165,7 +167,9 @@ public final class LoopSimulation {
                     inputs(
                             transact(
                                     Write.update(
-                                            status.key(), status.content(), status.expectedRevision())));
+                                            status.key(),
+                                            status.content(),
+                                            status.expectedRevision())));
             case SchedulingEffect.CallPlugin call ->
                     List.of(
                             new SchedulingInput.PluginResponded(
@@ -193,7 +197,8 @@ public final class LoopSimulation {
         return stateTransition;
     }
 
-    private static List<SchedulingInput> inputs(List<WatchEvent> events, SchedulingInput... others) {
+    private static List<SchedulingInput> inputs(
+            List<WatchEvent> events, SchedulingInput... others) {
         List<SchedulingInput> inputs = new ArrayList<>();
         if (!events.isEmpty()) {
             inputs.add(new SchedulingInput.Changed(events));

@@ -1,12 +1,7 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.scheduler.loop.workload.WorkloadReader;
-import dev.portolan.scheduler.loop.workload.PlaceableObjects;
-import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.control.state.StateTransition;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -23,6 +18,9 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.scheduler.loop.status.UnselectedObjectReporter;
+import dev.portolan.scheduler.loop.workload.PlaceableObjects;
+import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -39,12 +37,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Answers what-if queries with a {@link LoopSimulation} on a copy of this node's state. The loop settles, the hypotheses are applied, the loop settles again, and the difference between the placements is the result. A query costs as much as rescheduling every workload.
+ * Answers what-if queries with a {@link LoopSimulation} on a copy of this node's state. The loop
+ * settles, the hypotheses are applied, the loop settles again, and the difference between the
+ * placements is the result. A query costs as much as rescheduling every workload.
  */
 public final class SimulatedWhatIf implements WhatIf {
     /**
- * Virtual time for the loop to settle. Longer than new placements wait for their dependencies.
- */
+     * Virtual time for the loop to settle. Longer than new placements wait for their dependencies.
+     */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
 
     private final PlacementDecider decider;
@@ -52,7 +52,9 @@ public final class SimulatedWhatIf implements WhatIf {
     private final InstantSource clock;
 
     public SimulatedWhatIf(
-            PlacementDecider decider, Supplier<FederationState> stateSupplier, InstantSource clock) {
+            PlacementDecider decider,
+            Supplier<FederationState> stateSupplier,
+            InstantSource clock) {
         this.decider = decider;
         this.stateSupplier = stateSupplier;
         this.clock = clock;
@@ -61,7 +63,8 @@ public final class SimulatedWhatIf implements WhatIf {
     @Override
     public Outcome simulate(List<Hypothesis> hypotheses) {
         FederationState state = stateSupplier.get();
-        LoopSimulation simulation = new LoopSimulation(decider, state, clock.instant(), event -> {});
+        LoopSimulation simulation =
+                new LoopSimulation(decider, state, clock.instant(), event -> {});
         simulation.advanceTime(SETTLE_TIME);
         Map<WorkloadRef, Placement> before = placements(simulation.state());
         simulation.writeAll(
@@ -78,9 +81,7 @@ public final class SimulatedWhatIf implements WhatIf {
         return new Outcome(state.revision(), changes);
     }
 
-    /**
- * Reports a hypothetically applied workload as unplaced if no policy would select it.
- */
+    /** Reports a hypothetically applied workload as unplaced if no policy would select it. */
     private static Optional<Change> changeIfUnselected(
             Hypothesis hypothesis, Map<WorkloadRef, Placement> placements) {
         if (!(hypothesis instanceof ObjectApplied applied)
@@ -154,7 +155,8 @@ public final class SimulatedWhatIf implements WhatIf {
                 MemberCluster member = MemberCluster.read(joined.member());
                 ResourceKey key = MemberCluster.key(member.name());
                 if (state.get(key).isPresent()) {
-                    throw new IllegalArgumentException("member cluster " + member.name() + " already exists");
+                    throw new IllegalArgumentException(
+                            "member cluster " + member.name() + " already exists");
                 }
                 yield List.of(Write.create(key, joined.member()));
             }
@@ -174,14 +176,19 @@ public final class SimulatedWhatIf implements WhatIf {
         };
     }
 
-/**
- * Returns the writes that mark a cluster as long unreachable, and fail its protected applications over to the ready copy with the least lag.
- */
+    /**
+     * Returns the writes that mark a cluster as long unreachable, and fail its protected
+     * applications over to the ready copy with the least lag.
+     */
     private static List<Write> simulateLoss(ClusterName cluster, FederationState state) {
         List<Write> writes = new ArrayList<>();
         Condition unreachable =
                 new Condition(
-                        MemberCluster.READY, "Unknown", "WhatIf", "simulated loss of the cluster", Instant.EPOCH);
+                        MemberCluster.READY,
+                        "Unknown",
+                        "WhatIf",
+                        "simulated loss of the cluster",
+                        Instant.EPOCH);
         StoredObject member = requireMember(cluster, state);
         List<Condition> conditions = List.of(unreachable);
         writes.add(
@@ -210,15 +217,17 @@ public final class SimulatedWhatIf implements WhatIf {
                                                         root.withObject("/status")
                                                                 .put(
                                                                         "primary",
-                                                                        freshest.member().value()))));
+                                                                        freshest.member()
+                                                                                .value()))));
             }
         }
         return writes;
     }
 
     /**
- * Reads the simulated state, so a cluster that an earlier hypothesis declared lost is not ready.
- */
+     * Reads the simulated state, so a cluster that an earlier hypothesis declared lost is not
+     * ready.
+     */
     private static boolean isReady(ClusterName cluster, FederationState state) {
         return state.get(MemberCluster.key(cluster))
                 .filter(object -> MemberCluster.read(object.content()).isReady())
@@ -240,8 +249,9 @@ public final class SimulatedWhatIf implements WhatIf {
     }
 
     /**
- * Finds a workload's template. All resource types are searched, because the reference has only a kind.
- */
+     * Finds a workload's template. All resource types are searched, because the reference has only
+     * a kind.
+     */
     private static StoredObject requireTemplate(WorkloadRef workload, FederationState state) {
         return state.types().stream()
                 .map(type -> new ResourceKey(type, workload.namespace(), workload.name()))

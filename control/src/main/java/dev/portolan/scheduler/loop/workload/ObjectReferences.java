@@ -35,7 +35,8 @@ final class ObjectReferences {
     static final String DEFAULT_ACCOUNT = "default";
 
     private static final ReferencePaths CLAIM_REFERENCES =
-            ReferencePaths.of(ResourceType.VOLUME_CLAIMS, "volumes/*/persistentVolumeClaim/claimName");
+            ReferencePaths.of(
+                    ResourceType.VOLUME_CLAIMS, "volumes/*/persistentVolumeClaim/claimName");
 
     /** The two leading wildcards cover containers, init containers and ephemeral containers. */
     private static final List<ReferencePaths> POD_REFERENCES =
@@ -58,7 +59,8 @@ final class ObjectReferences {
                             "volumes/*/projected/sources/*/secret/name"),
                     ReferencePaths.of(
                             ResourceType.SERVICE_ACCOUNTS, "serviceAccountName", "serviceAccount"),
-                    ReferencePaths.of(new ResourceType("", "endpoints"), "volumes/*/glusterfs/endpoints"),
+                    ReferencePaths.of(
+                            new ResourceType("", "endpoints"), "volumes/*/glusterfs/endpoints"),
                     ReferencePaths.of(
                             new ResourceType("resource.k8s.io", "resourceclaims"),
                             "resourceClaims/*/resourceClaimName"),
@@ -76,7 +78,8 @@ final class ObjectReferences {
                                             "imagePullSecrets/*/name")),
                     "Ingress",
                             List.of(
-                                    ReferencePaths.of(ResourceType.SECRETS, "spec/tls/*/secretName"),
+                                    ReferencePaths.of(
+                                            ResourceType.SECRETS, "spec/tls/*/secretName"),
                                     ReferencePaths.of(
                                             ResourceType.SERVICES,
                                             "spec/defaultBackend/service/name",
@@ -118,7 +121,9 @@ final class ObjectReferences {
 
     private static SortedSet<ResourceKey> kindSpecificReferences(Document object) {
         return find(
-                REFERENCES_BY_KIND.getOrDefault(object.kind(), List.of()), object.node(), object.namespace());
+                REFERENCES_BY_KIND.getOrDefault(object.kind(), List.of()),
+                object.node(),
+                object.namespace());
     }
 
     private static SortedSet<ResourceKey> find(

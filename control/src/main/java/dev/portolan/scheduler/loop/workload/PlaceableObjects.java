@@ -7,7 +7,8 @@ import dev.portolan.model.resource.ResourceType;
 import java.util.Set;
 
 /**
- * Defines which stored objects a policy can propagate to member clusters, and which of those get a warning if no policy selects them.
+ * Defines which stored objects a policy can propagate to member clusters, and which of those get a
+ * warning if no policy selects them.
  */
 public final class PlaceableObjects {
     private static final Set<String> EXCLUDED_GROUPS =
@@ -24,8 +25,9 @@ public final class PlaceableObjects {
                     ResourceType.ENDPOINT_SLICES);
 
     /**
- * API groups whose objects also take effect in the control cluster. They are useful without a policy, so they get no warning.
- */
+     * API groups whose objects also take effect in the control cluster. They are useful without a
+     * policy, so they get no warning.
+     */
     private static final Set<String> CONTROL_PLANE_GROUPS =
             Set.of(
                     "rbac.authorization.k8s.io",

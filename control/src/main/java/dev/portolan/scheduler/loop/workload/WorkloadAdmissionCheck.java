@@ -13,8 +13,8 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Workload;
-import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.model.workload.WorkloadGang;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.List;
 import java.util.Optional;
@@ -35,9 +35,11 @@ public final class WorkloadAdmissionCheck {
     }
 
     /**
- * Checks a new or changed object. Objects without pods always pass.
- * @throws DocumentException if the manifest exceeds a limit, or grows while the loop skips it or would skip it
- */
+     * Checks a new or changed object. Objects without pods always pass.
+     *
+     * @throws DocumentException if the manifest exceeds a limit, or grows while the loop skips it
+     *     or would skip it
+     */
     public void check(Document object, Optional<Document> old) {
         if (!WorkloadReader.isWorkload(object)
                 || old.filter(before -> hasSameInputs(before, object)).isPresent()) {
@@ -55,7 +57,9 @@ public final class WorkloadAdmissionCheck {
             if (SkippedObjectReporter.REASON.equals(condition.reason())) {
                 throw new DocumentException(
                         "spec",
-                        "cannot have more replicas or larger requests than its Placement while the scheduler skips it: " + condition.message());
+                        "cannot have more replicas or larger requests than its Placement while the"
+                                + " scheduler skips it: "
+                                + condition.message());
             }
         }
         // Listing the namespace is expensive, so it happens only for workloads that grow.
@@ -70,8 +74,9 @@ public final class WorkloadAdmissionCheck {
     }
 
     /**
- * Returns true if an update does not affect scheduling. Such updates pass, so that finalizers can be removed from an object that predates a limit.
- */
+     * Returns true if an update does not affect scheduling. Such updates pass, so that finalizers
+     * can be removed from an object that predates a limit.
+     */
     private static boolean hasSameInputs(Document before, Document after) {
         return before.at("spec").equals(after.at("spec"))
                 && before.labels().equals(after.labels())
@@ -102,7 +107,10 @@ public final class WorkloadAdmissionCheck {
                         .filter(other -> !WorkloadReader.ref(other).equals(workload))
                         .count();
         SizeLimit.require(
-                WorkloadGang.NAME_ANNOTATION, others + 1, WorkloadLimits.MAX_GANG_SIZE, "workloads");
+                WorkloadGang.NAME_ANNOTATION,
+                others + 1,
+                WorkloadLimits.MAX_GANG_SIZE,
+                "workloads");
     }
 
     private Optional<Document> get(ResourceKey key) {

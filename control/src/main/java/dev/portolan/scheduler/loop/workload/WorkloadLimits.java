@@ -8,14 +8,16 @@ import dev.portolan.model.workload.WorkloadGang;
 import java.util.List;
 
 /**
- * Size limits for workloads, which bound the memory and CPU time that one manifest can cost the scheduling loop.
+ * Size limits for workloads, which bound the memory and CPU time that one manifest can cost the
+ * scheduling loop.
  */
 public final class WorkloadLimits {
     public static final int MAX_GANG_SIZE = 256;
 
     /**
- * The number of pods that Kubernetes supports in a cluster. Dividing replicas among clusters takes time linear in their number.
- */
+     * The number of pods that Kubernetes supports in a cluster. Dividing replicas among clusters
+     * takes time linear in their number.
+     */
     private static final int MAX_REPLICAS = 150_000;
 
     private static final int MAX_SELECTOR_BYTES = 16 * 1024;

@@ -15,8 +15,8 @@ import dev.portolan.model.workload.Priority;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.model.workload.VolumeRequirement;
 import dev.portolan.model.workload.Workload;
-import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.model.workload.WorkloadGang;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,7 +29,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Parses a manifest into a {@link Workload}: its replicas, resource requests, volumes, priority and dependencies. Pure.
+ * Parses a manifest into a {@link Workload}: its replicas, resource requests, volumes, priority and
+ * dependencies. Pure.
+ *
  * @param services lists the Services of a namespace
  * @param objects looks up a referenced object
  * @param priorityClasses lists the PriorityClasses of the control cluster
@@ -40,8 +42,8 @@ public record WorkloadReader(
         Supplier<Collection<Document>> priorityClasses) {
 
     /**
- * Returns true if the object runs pods. Other objects are propagated to every eligible cluster.
- */
+     * Returns true if the object runs pods. Other objects are propagated to every eligible cluster.
+     */
     static boolean isWorkload(Document object) {
         return PodTemplate.existsIn(object);
     }
@@ -63,9 +65,10 @@ public record WorkloadReader(
     }
 
     /**
- * Parses a manifest. An object without pods gets zero replicas and no requests.
- * @throws DocumentException if a field is invalid or exceeds a limit
- */
+     * Parses a manifest. An object without pods gets zero replicas and no requests.
+     *
+     * @throws DocumentException if a field is invalid or exceeds a limit
+     */
     public Workload read(Document object) {
         boolean hasPods = isWorkload(object);
         PodTemplate pods = PodTemplate.of(object);
@@ -106,15 +109,17 @@ public record WorkloadReader(
     }
 
     /**
- * Resolves a PriorityClass as Kubernetes does. A class that exists only in member clusters is ignored.
- */
+     * Resolves a PriorityClass as Kubernetes does. A class that exists only in member clusters is
+     * ignored.
+     */
     private Priority priority(String className) {
         for (Document priorityClass : priorityClasses.get()) {
             if (className.isEmpty()
                     ? priorityClass.at("globalDefault").asBoolean()
                     : priorityClass.name().equals(className)) {
                 return new Priority(
-                        priorityClass.at("value").asInt(), !priorityClass.text("preemptionPolicy").equals("Never"));
+                        priorityClass.at("value").asInt(),
+                        !priorityClass.text("preemptionPolicy").equals("Never"));
             }
         }
         return Priority.builtIn(className);
@@ -151,7 +156,8 @@ public record WorkloadReader(
         Map<String, String> labels = pods.labels();
         String governingService = object.text("spec", "serviceName");
         return services.apply(object.namespace()).stream()
-                .filter(service -> selects(service, labels) || service.name().equals(governingService))
+                .filter(service ->
+                        selects(service, labels) || service.name().equals(governingService))
                 .toList();
     }
 
@@ -182,7 +188,9 @@ public record WorkloadReader(
             requirements.add(volumeRequirement(name, template));
         }
         for (ResourceKey key : ObjectReferences.claims(pods, object.namespace())) {
-            objects.apply(key).ifPresent(claim -> requirements.add(volumeRequirement(claim.name(), claim.node())));
+            objects.apply(key)
+                    .ifPresent(claim ->
+                            requirements.add(volumeRequirement(claim.name(), claim.node())));
         }
         return requirements;
     }

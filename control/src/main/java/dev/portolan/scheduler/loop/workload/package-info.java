@@ -1,5 +1,6 @@
 /**
- * Parses Kubernetes manifests into the scheduler's {@code Workload} model, and enforces size limits on them.
+ * Parses Kubernetes manifests into the scheduler's {@code Workload} model, and enforces size limits
+ * on them.
  */
 @NullMarked
 package dev.portolan.scheduler.loop.workload;

@@ -38,8 +38,9 @@ class AtomixRpcsTest {
     private static final int MUTATIONS = 200;
 
     /**
- * The heap bytes allowed per input byte. Lists, their elements and error messages are larger than their encoding.
- */
+     * The heap bytes allowed per input byte. Lists, their elements and error messages are larger
+     * than their encoding.
+     */
     private static final int MAX_ALLOCATION_FACTOR = 24;
 
     private static final int ALLOCATION_OVERHEAD_BYTES = 64 * 1024;
@@ -83,7 +84,9 @@ class AtomixRpcsTest {
                         long allocated = allocatedBy(() -> assertDecodesOrRejects(sample, mutated));
                         assertThat(allocated)
                                 .as("%s, seed %d, change %d", name, seed, i)
-                                .isLessThan((long) mutated.length * MAX_ALLOCATION_FACTOR + ALLOCATION_OVERHEAD_BYTES);
+                                .isLessThan(
+                                        (long) mutated.length * MAX_ALLOCATION_FACTOR
+                                                + ALLOCATION_OVERHEAD_BYTES);
                     }
                 });
     }
@@ -153,8 +156,9 @@ class AtomixRpcsTest {
     }
 
     /**
- * Asserts that decoding returns a value or throws {@link WireFormatException}, and nothing else.
- */
+     * Asserts that decoding returns a value or throws {@link WireFormatException}, and nothing
+     * else.
+     */
     private static void assertDecodesOrRejects(Sample<?> sample, byte[] bytes) {
         try {
             assertThat(sample.codec().decode(bytes)).isNotNull();

@@ -62,28 +62,26 @@ final class RandomAtomixMessages {
         this.random = random;
     }
 
-    /**
- * A message and its codec.
- */
+    /** A message and its codec. */
     record Sample<T>(WireCodec<T> codec, T value) {
         byte[] bytes() {
             return codec.encode(value);
         }
 
-        /**
- * Decodes the bytes and encodes the result again.
- */
+        /** Decodes the bytes and encodes the result again. */
         byte[] roundTrip(byte[] bytes) {
             return codec.encode(codec.decode(bytes));
         }
     }
 
-    /**
- * Returns one sample of each message, keyed by codec name.
- */
+    /** Returns one sample of each message, keyed by codec name. */
     Map<String, Sample<?>> all() {
         Map<String, Sample<?>> samples = new LinkedHashMap<>();
-        add(samples, AtomixRpcs.JOIN, new JoinRequest(member()), configurationResponse(JoinResponse::new));
+        add(
+                samples,
+                AtomixRpcs.JOIN,
+                new JoinRequest(member()),
+                configurationResponse(JoinResponse::new));
         add(
                 samples,
                 AtomixRpcs.LEAVE,
@@ -92,7 +90,8 @@ final class RandomAtomixMessages {
         add(
                 samples,
                 AtomixRpcs.CONFIGURE,
-                new ConfigureRequest(nonNegativeLong(), id(), nonNegativeLong(), nonNegativeLong(), members()),
+                new ConfigureRequest(
+                        nonNegativeLong(), id(), nonNegativeLong(), nonNegativeLong(), members()),
                 new ConfigureResponse(status(), error()));
         add(
                 samples,
@@ -130,8 +129,19 @@ final class RandomAtomixMessages {
         add(
                 samples,
                 MESSAGES.append(),
-                new AppendRequest(nonNegativeLong(), id(), nonNegativeLong(), nonNegativeLong(), entries(), nonNegativeLong()),
-                new AppendResponse(status(), error(), nonNegativeLong(), random.nextBoolean(), nonNegativeLong()));
+                new AppendRequest(
+                        nonNegativeLong(),
+                        id(),
+                        nonNegativeLong(),
+                        nonNegativeLong(),
+                        entries(),
+                        nonNegativeLong()),
+                new AppendResponse(
+                        status(),
+                        error(),
+                        nonNegativeLong(),
+                        random.nextBoolean(),
+                        nonNegativeLong()));
         return samples;
     }
 
@@ -158,11 +168,19 @@ final class RandomAtomixMessages {
                         nonNegativeLong()));
         entries.add(
                 new CloseSessionEntry(
-                        nonNegativeLong(), time(), nonNegativeLong(), random.nextBoolean(), random.nextBoolean()));
+                        nonNegativeLong(),
+                        time(),
+                        nonNegativeLong(),
+                        random.nextBoolean(),
+                        random.nextBoolean()));
         int sessions = random.nextInt(4);
         entries.add(
                 new KeepAliveEntry(
-                        nonNegativeLong(), time(), longs(sessions), longs(sessions), longs(sessions)));
+                        nonNegativeLong(),
+                        time(),
+                        longs(sessions),
+                        longs(sessions),
+                        longs(sessions)));
         for (int i = random.nextInt(5); i >= 0; i--) {
             entries.add(
                     new CommandEntry(
@@ -186,7 +204,8 @@ final class RandomAtomixMessages {
     }
 
     private <R> R configurationResponse(ConfigurationResponseFactory<R> factory) {
-        return factory.create(status(), error(), nonNegativeLong(), nonNegativeLong(), time(), members());
+        return factory.create(
+                status(), error(), nonNegativeLong(), nonNegativeLong(), time(), members());
     }
 
     private Status status() {

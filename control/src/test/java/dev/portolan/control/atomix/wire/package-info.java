@@ -1,6 +1,4 @@
-/**
- * Round-trip, truncation and fuzz tests for the wire formats of Atomix messages.
- */
+/** Round-trip, truncation and fuzz tests for the wire formats of Atomix messages. */
 @NullMarked
 package dev.portolan.control.atomix.wire;
 

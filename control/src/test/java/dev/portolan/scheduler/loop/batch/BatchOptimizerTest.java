@@ -20,14 +20,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Tests the batch optimizer with a first-fit scheduler and two clusters that hold 10 and 6 replicas. Each workload is named after its replica count and must fit into one cluster.
+ * Tests the batch optimizer with a first-fit scheduler and two clusters that hold 10 and 6
+ * replicas. Each workload is named after its replica count and must fit into one cluster.
  */
 final class BatchOptimizerTest {
     private final FakeSchedule schedule = new FakeSchedule(Map.of("ams", 10, "fra", 6));
 
     @Test
     void decidesOncePerWorkloadWhenCapacitySuffices() {
-        assertThat(schedule.place("three", "four")).isEqualTo(Map.of("three", "ams", "four", "ams"));
+        assertThat(schedule.place("three", "four"))
+                .isEqualTo(Map.of("three", "ams", "four", "ams"));
         assertThat(schedule.decisionLog).containsExactly("three", "four");
     }
 
@@ -48,7 +50,8 @@ final class BatchOptimizerTest {
     @Test
     void reconsidersWorkloadsOnCrowdedCluster() {
         schedule.crowdedCluster = "ams";
-        assertThat(schedule.place("three", "four")).isEqualTo(Map.of("three", "ams", "four", "ams"));
+        assertThat(schedule.place("three", "four"))
+                .isEqualTo(Map.of("three", "ams", "four", "ams"));
         assertThat(schedule.decisionLog).containsExactly("three", "four", "three", "four");
         assertThat(schedule.totalReplicas()).isEqualTo(7);
     }
@@ -103,10 +106,12 @@ final class BatchOptimizerTest {
             int replicas = NUMBERS.indexOf(workload);
             List<ClusterReplicas> clusters =
                     capacities.entrySet().stream()
-                            .filter(capacity -> capacity.getValue() - replicasOn(capacity.getKey()) >= replicas)
+                            .filter(capacity ->
+                                    capacity.getValue() - replicasOn(capacity.getKey()) >= replicas)
                             .limit(1)
                             .map(capacity ->
-                                    new ClusterReplicas(new ClusterName(capacity.getKey()), replicas))
+                                    new ClusterReplicas(
+                                            new ClusterName(capacity.getKey()), replicas))
                             .toList();
             return new Plan(
                     aDeployment(workload).withReplicas(replicas).build(),

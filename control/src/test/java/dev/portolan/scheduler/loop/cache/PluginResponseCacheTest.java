@@ -1,13 +1,8 @@
 package dev.portolan.scheduler.loop.cache;
 
-import dev.portolan.scheduler.loop.FirstFitDecider;
-import dev.portolan.scheduler.loop.SchedulingLoop;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.scheduler.loop.step.SchedulingEffect;
-
-import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +15,10 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.scheduler.loop.FirstFitDecider;
+import dev.portolan.scheduler.loop.SchedulingLoop;
+import dev.portolan.scheduler.loop.step.SchedulingEffect;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +27,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests that the scheduling loop calls placement plugins before a decision, and continues if a plugin fails or is missing.
+ * Tests that the scheduling loop calls placement plugins before a decision, and continues if a
+ * plugin fails or is missing.
  */
 final class PluginResponseCacheTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -45,7 +45,9 @@ final class PluginResponseCacheTest {
                                 aPolicy("all").withPlugin("taste", 1).document()),
                         stored(ResourceType.DEPLOYMENTS, deployment("web", 1, "100m")),
                         stored(
-                                pluginExists ? ResourceType.PLACEMENT_PLUGINS : ResourceType.CONFIG_MAPS,
+                                pluginExists
+                                        ? ResourceType.PLACEMENT_PLUGINS
+                                        : ResourceType.CONFIG_MAPS,
                                 Document.parse(
                                         """
                                         {"apiVersion": "portolan.dev/v1alpha1", "kind": "PlacementPlugin",
@@ -62,7 +64,9 @@ final class PluginResponseCacheTest {
     @Test
     void waitsForPluginResponseAndReusesItWhenLaterCallFails() {
         List<SchedulingEffect> initialEffects = startLoop(true);
-        assertThat(initialEffects).hasOnlyElementsOfTypes(SchedulingEffect.CallPlugin.class, SchedulingEffect.RecordEvent.class);
+        assertThat(initialEffects)
+                .hasOnlyElementsOfTypes(
+                        SchedulingEffect.CallPlugin.class, SchedulingEffect.RecordEvent.class);
         SchedulingEffect.CallPlugin call = (SchedulingEffect.CallPlugin) initialEffects.getFirst();
         assertThat(call.clusters()).hasSize(1);
         assertThat(decider.requests).isEmpty();
@@ -73,19 +77,25 @@ final class PluginResponseCacheTest {
                         NOW,
                         List.of(new PluginResponse.ClusterResult(new ClusterName("fra"), 70, "")),
                         "");
-        assertThat(respond(call, response, NOW)).hasAtLeastOneElementOfType(SchedulingEffect.Commit.class);
+        assertThat(respond(call, response, NOW))
+                .hasAtLeastOneElementOfType(SchedulingEffect.Commit.class);
         assertThat(decider.requests.getLast().pluginResponses()).containsExactly(response);
 
         Instant later = NOW.plus(PluginResponseCache.TTL);
         loop.step(List.of(new SchedulingInput.LeadershipChanged(Optional.empty())), later);
         SchedulingEffect.CallPlugin secondCall =
                 (SchedulingEffect.CallPlugin)
-                        loop.step(List.of(new SchedulingInput.LeadershipChanged(Optional.of(new Term(2)))), later)
+                        loop.step(
+                                        List.of(
+                                                new SchedulingInput.LeadershipChanged(
+                                                        Optional.of(new Term(2)))),
+                                        later)
                                 .effects()
                                 .getFirst();
         respond(secondCall, PluginResponse.failed("taste", later, "no answer"), later);
         assertThat(decider.requests.getLast().pluginResponses())
-                .containsExactly(new PluginResponse("taste", NOW, response.clusters(), "no answer"));
+                .containsExactly(
+                        new PluginResponse("taste", NOW, response.clusters(), "no answer"));
     }
 
     @Test
@@ -96,7 +106,8 @@ final class PluginResponseCacheTest {
                 .containsExactly("PlacementPlugin taste is missing or invalid");
     }
 
-    private List<SchedulingEffect> respond(SchedulingEffect.CallPlugin call, PluginResponse response, Instant now) {
+    private List<SchedulingEffect> respond(
+            SchedulingEffect.CallPlugin call, PluginResponse response, Instant now) {
         return loop.step(
                         List.of(
                                 new SchedulingInput.PluginResponded(

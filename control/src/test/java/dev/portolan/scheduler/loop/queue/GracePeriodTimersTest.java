@@ -14,9 +14,7 @@ class GracePeriodTimersTest {
 
     private final GracePeriodTimers timers = new GracePeriodTimers();
 
-    /**
- * A timer that stayed due would make the scheduling loop spin.
- */
+    /** A timer that stayed due would make the scheduling loop spin. */
     @Test
     void expiredTimerFiresOnceEvenIfNoDecisionFollows() {
         assertThat(timers.shouldWait(KEY, Instant.EPOCH)).isTrue();

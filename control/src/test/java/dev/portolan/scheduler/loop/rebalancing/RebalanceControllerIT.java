@@ -1,7 +1,5 @@
 package dev.portolan.scheduler.loop.rebalancing;
 
-import dev.portolan.scheduler.loop.UncheckedPlanCommitter;
-
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,11 +12,11 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.quantity.ResourceVector;
-import dev.portolan.model.rebalance.ReplicaMove;
-import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.ObjectiveValue;
 import dev.portolan.model.rebalance.Rebalance;
 import dev.portolan.model.rebalance.Rebalance.Phase;
-import dev.portolan.model.rebalance.ObjectiveValue;
+import dev.portolan.model.rebalance.RebalanceProposal;
+import dev.portolan.model.rebalance.ReplicaMove;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -29,6 +27,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.scheduler.loop.UncheckedPlanCommitter;
 
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +41,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Tests the life cycle of a Rebalance object, with scripted moves in place of the rebalancing algorithm.
+ * Tests the life cycle of a Rebalance object, with scripted moves in place of the rebalancing
+ * algorithm.
  */
 final class RebalanceControllerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -53,7 +53,8 @@ final class RebalanceControllerIT {
 
     @Test
     void movesReplicasWaveByWaveAndReportsProgress() {
-        ConcurrentLinkedQueue<ReplicaMove> moves = new ConcurrentLinkedQueue<>(List.of(move(1), move(2)));
+        ConcurrentLinkedQueue<ReplicaMove> moves =
+                new ConcurrentLinkedQueue<>(List.of(move(1), move(2)));
         List<String> events = new CopyOnWriteArrayList<>();
         try (InMemoryStore store = new InMemoryStore();
                 RebalanceController controller =
@@ -79,7 +80,8 @@ final class RebalanceControllerIT {
                                      "metadata": {"name": "now"}, "spec": {"replicas": 2}}
                                     """)));
 
-            await().atMost(TIMEOUT).until(() -> replicasByCluster(store).equals(Map.of(FRA, 2, LON, 1)));
+            await().atMost(TIMEOUT)
+                    .until(() -> replicasByCluster(store).equals(Map.of(FRA, 2, LON, 1)));
             assertThat(status(store).phase()).isEqualTo(Phase.Running);
             assertThat(status(store).moving()).containsExactly("shop/web-deployment");
 
@@ -109,10 +111,12 @@ final class RebalanceControllerIT {
         Placement notReady = Placement.read(placement());
 
         assertThat(next(running, notReady, start.plusSeconds(299))).isEmpty();
-        RebalanceStateMachine.Transition timedOut = next(running, notReady, start.plusSeconds(300)).orElseThrow();
+        RebalanceStateMachine.Transition timedOut =
+                next(running, notReady, start.plusSeconds(300)).orElseThrow();
         assertThat(timedOut.moves()).isEmpty();
         assertThat(timedOut.status().phase()).isEqualTo(Phase.Stopped);
-        assertThat(timedOut.status().message()).endsWith("not ready after 5 minutes: shop/web-deployment");
+        assertThat(timedOut.status().message())
+                .endsWith("not ready after 5 minutes: shop/web-deployment");
 
         Rebalance stopped = new Rebalance("now", running.spec(), timedOut.status());
         assertThat(next(stopped, notReady, start.plusSeconds(300 + 3599))).isEmpty();
@@ -128,12 +132,15 @@ final class RebalanceControllerIT {
     }
 
     private static ReplicaMove move(int replicas) {
-        return new ReplicaMove(WEB, Optional.of(FRA), LON, replicas, new ObjectiveValue(0, 0, 60), 50);
+        return new ReplicaMove(
+                WEB, Optional.of(FRA), LON, replicas, new ObjectiveValue(0, 0, 60), 50);
     }
 
     private static RebalanceProposal propose(@org.jspecify.annotations.Nullable ReplicaMove move) {
         return new RebalanceProposal(
-                ObjectiveValue.ZERO, ObjectiveValue.ZERO, move == null ? List.of() : List.of(List.of(move)));
+                ObjectiveValue.ZERO,
+                ObjectiveValue.ZERO,
+                move == null ? List.of() : List.of(List.of(move)));
     }
 
     private static Document placement() {
@@ -183,7 +190,9 @@ final class RebalanceControllerIT {
 
     private static Map<ClusterName, Integer> replicasByCluster(InMemoryStore store) {
         return Placement.read(
-                        store.get(Placement.key(WEB), ReadConsistency.LOCAL).orElseThrow().content())
+                        store.get(Placement.key(WEB), ReadConsistency.LOCAL)
+                                .orElseThrow()
+                                .content())
                 .spec()
                 .clusters()
                 .stream()
@@ -194,7 +203,9 @@ final class RebalanceControllerIT {
 
     private static Rebalance.Status status(InMemoryStore store) {
         return Rebalance.read(
-                        store.get(Rebalance.key("now"), ReadConsistency.LOCAL).orElseThrow().content())
+                        store.get(Rebalance.key("now"), ReadConsistency.LOCAL)
+                                .orElseThrow()
+                                .content())
                 .status();
     }
 

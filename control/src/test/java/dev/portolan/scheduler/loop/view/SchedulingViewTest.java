@@ -1,14 +1,9 @@
 package dev.portolan.scheduler.loop.view;
 
-import dev.portolan.scheduler.loop.cache.ChangeTracker;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
-import dev.portolan.scheduler.loop.cache.InFlightPlacements;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-
-import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
-import static dev.portolan.scheduler.loop.SchedulingManifests.service;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
+import static dev.portolan.scheduler.loop.SchedulingManifests.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,6 +26,10 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.cache.InFlightPlacements;
+import dev.portolan.scheduler.loop.cache.WorkloadCache;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,21 +44,26 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Applies random changes and checks that an incrementally updated view gives the scheduler the same input as one built from scratch.
+ * Applies random changes and checks that an incrementally updated view gives the scheduler the same
+ * input as one built from scratch.
  */
 final class SchedulingViewTest {
     private static final Namespace SHOP = new Namespace("shop");
     private static final List<String> CLUSTERS = List.of("ams", "fra", "lon", "zrh");
     private static final List<String> NAMES = List.of("bank", "car", "lamp", "zoo");
     private static final PlacementPolicy AFFINITY_POLICY =
-            aPolicy("together").withAffinity("bank", "cluster").withAntiAffinity("zoo", "cluster").build();
+            aPolicy("together")
+                    .withAffinity("bank", "cluster")
+                    .withAntiAffinity("zoo", "cluster")
+                    .build();
     private static final int CHANGE_COUNT = 300;
 
     private final ChangeTracker changes = new ChangeTracker();
     private final ClusterCache cache = new ClusterCache(changes);
     private final WorkloadCache workloads = new WorkloadCache(cache, changes);
     private final InFlightPlacements inFlight = new InFlightPlacements(changes);
-    private final SchedulingView incremental = new SchedulingView(cache, workloads, inFlight, changes);
+    private final SchedulingView incremental =
+            new SchedulingView(cache, workloads, inFlight, changes);
     private long revision;
 
     private record SchedulerInput(FleetView fleet, PlacementRequest request) {}

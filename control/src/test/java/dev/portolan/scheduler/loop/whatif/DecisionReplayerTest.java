@@ -1,11 +1,8 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.scheduler.loop.FirstFitDecider;
-import dev.portolan.scheduler.loop.SchedulingLoopHarness;
-
-import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +12,8 @@ import dev.portolan.model.placement.Plan;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.scheduler.loop.FirstFitDecider;
+import dev.portolan.scheduler.loop.SchedulingLoopHarness;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,11 +21,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Tests that replaying a scheduling decision gives the original result, even after the federation has changed.
+ * Tests that replaying a scheduling decision gives the original result, even after the federation
+ * has changed.
  */
 final class DecisionReplayerTest {
     private final SchedulingLoopHarness harness = new SchedulingLoopHarness(new FirstFitDecider());
-    private final PlacementExplainer replayer = new DecisionReplayer(new FirstFitDecider(), harness::state);
+    private final PlacementExplainer replayer =
+            new DecisionReplayer(new FirstFitDecider(), harness::state);
 
     @Test
     void replaysEachDecisionOfBatchWithEarlierReservations() {

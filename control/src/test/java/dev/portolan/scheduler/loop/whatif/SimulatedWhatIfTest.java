@@ -1,13 +1,10 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.scheduler.loop.FirstFitDecider;
-import dev.portolan.scheduler.loop.SchedulingLoopHarness;
-
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.scheduler.loop.SchedulingManifests.protectedApplication;
 import static dev.portolan.scheduler.loop.SchedulingManifests.statefulSet;
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,18 +13,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.WhatIf;
-import dev.portolan.model.placement.WhatIf.ObjectApplied;
 import dev.portolan.model.placement.WhatIf.ClusterDrained;
 import dev.portolan.model.placement.WhatIf.ClusterJoined;
 import dev.portolan.model.placement.WhatIf.ClusterLost;
-import dev.portolan.model.placement.WhatIf.WorkloadScaled;
 import dev.portolan.model.placement.WhatIf.Hypothesis;
+import dev.portolan.model.placement.WhatIf.ObjectApplied;
+import dev.portolan.model.placement.WhatIf.WorkloadScaled;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.WorkloadRef;
+import dev.portolan.scheduler.loop.FirstFitDecider;
+import dev.portolan.scheduler.loop.SchedulingLoopHarness;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,16 +34,15 @@ import org.junit.jupiter.api.Test;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * Tests that what-if queries predict placement changes without modifying the real state.
- */
+/** Tests that what-if queries predict placement changes without modifying the real state. */
 final class SimulatedWhatIfTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final WorkloadRef WEB =
             new WorkloadRef("apps/v1", "Deployment", new Namespace("shop"), "web");
 
     private final SchedulingLoopHarness harness = new SchedulingLoopHarness(new FirstFitDecider());
-    private final WhatIf whatIf = new SimulatedWhatIf(new FirstFitDecider(), harness::state, harness::now);
+    private final WhatIf whatIf =
+            new SimulatedWhatIf(new FirstFitDecider(), harness::state, harness::now);
 
     @BeforeEach
     void placeWebOnFra() {
@@ -70,7 +68,8 @@ final class SimulatedWhatIfTest {
     @Test
     void predictsFailoverWithoutChangingState() {
         var revision = harness.state().revision();
-        assertThat(changesFor(new ClusterLost(FRA))).containsExactly("deployment/web [fra] [lon] 0");
+        assertThat(changesFor(new ClusterLost(FRA)))
+                .containsExactly("deployment/web [fra] [lon] 0");
         assertThat(harness.state().revision()).isEqualTo(revision);
         assertThat(harness.replicasByCluster("web-deployment")).containsEntry("fra", 3);
     }

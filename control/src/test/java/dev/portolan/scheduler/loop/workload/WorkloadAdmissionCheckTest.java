@@ -1,11 +1,8 @@
 package dev.portolan.scheduler.loop.workload;
 
-import dev.portolan.scheduler.loop.FirstFitDecider;
-import dev.portolan.scheduler.loop.SchedulingLoopHarness;
-
-import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +13,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.workload.WorkloadGang;
+import dev.portolan.scheduler.loop.FirstFitDecider;
+import dev.portolan.scheduler.loop.SchedulingLoopHarness;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.acl;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.RequestCounter;
 import dev.portolan.dns.plugin.acl.AclRule.Action;
@@ -19,9 +19,7 @@ import java.util.Optional;
  * The {@code acl} plugin. Applies the first matching rule, and allows a query that matches none.
  */
 final class AclPlugin implements Plugin {
-    /**
- * Extended DNS Error codes (RFC 8914 §4.16 and §4.18).
- */
+    /** Extended DNS Error codes (RFC 8914 §4.16 and §4.18). */
     private static final int EDE_BLOCKED = 15;
 
     private static final int EDE_FILTERED = 17;
@@ -33,9 +31,10 @@ final class AclPlugin implements Plugin {
     private final RequestCounter dropped;
 
     /**
- * Creates the plugin.
- * @param view the view name of the server block, used as a metric label
- */
+     * Creates the plugin.
+     *
+     * @param view the view name of the server block, used as a metric label
+     */
     AclPlugin(List<AclRule> rules, MeterRegistry registry, String view) {
         this.rules = List.copyOf(rules);
         this.allowed = counter(registry, view, "allowed");
@@ -95,6 +94,7 @@ final class AclPlugin implements Plugin {
     }
 
     private Reply refusal(int code, int extendedErrorCode) {
-        return Reply.empty(code, 0, name(), "").with(EdnsOption.extendedError(extendedErrorCode, ""));
+        return Reply.empty(code, 0, name(), "")
+                .with(EdnsOption.extendedError(extendedErrorCode, ""));
     }
 }

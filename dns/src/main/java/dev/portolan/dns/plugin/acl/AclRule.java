@@ -7,9 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * One {@code acl} directive: an ordered list of policies for queries in the given zones.
- */
+/** One {@code acl} directive: an ordered list of policies for queries in the given zones. */
 record AclRule(List<DomainName> zones, List<Policy> policies) {
     AclRule {
         zones = List.copyOf(zones);
@@ -17,8 +15,9 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
     }
 
     /**
- * The action for a matching query. BLOCK answers REFUSED, FILTER answers NOERROR without records, and DROP sends no response.
- */
+     * The action for a matching query. BLOCK answers REFUSED, FILTER answers NOERROR without
+     * records, and DROP sends no response.
+     */
     enum Action {
         ALLOW,
         BLOCK,
@@ -27,10 +26,11 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
     }
 
     /**
- * One line of the directive's block.
- * @param types the query types to match, or empty for all
- * @param networks the client networks to match, or empty for all
- */
+     * One line of the directive's block.
+     *
+     * @param types the query types to match, or empty for all
+     * @param networks the client networks to match, or empty for all
+     */
     record Policy(Action action, BitSet types, List<Cidr> networks) {
         boolean matches(int type, byte[] client) {
             if (!types.isEmpty() && !types.get(type)) {
@@ -48,9 +48,7 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
         }
     }
 
-    /**
- * Returns the rule's most specific zone that contains the name.
- */
+    /** Returns the rule's most specific zone that contains the name. */
     Optional<DomainName> zoneOf(DomainName name) {
         DomainName longest = null;
         for (DomainName zone : zones) {
@@ -61,9 +59,7 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
         return Optional.ofNullable(longest);
     }
 
-    /**
- * Returns the action of the first matching policy, if any.
- */
+    /** Returns the action of the first matching policy, if any. */
     Optional<Action> decide(int type, byte[] client) {
         for (Policy policy : policies) {
             if (policy.matches(type, client)) {

@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.acl;
 
 import dev.portolan.discovery.client.Cidr;
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.acl.AclRule.Action;
 import dev.portolan.dns.plugin.acl.AclRule.Policy;
 
@@ -19,7 +19,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code acl [ZONES...] { allow|block|filter|drop [type TYPES...] [net NETWORKS...] }}.
+ * Parses the Corefile directive {@code acl [ZONES...] { allow|block|filter|drop [type TYPES...]
+ * [net NETWORKS...] }}.
  */
 public final class AclSetup implements PluginSetup {
     private static final String WILDCARD = "*";
@@ -36,7 +37,9 @@ public final class AclSetup implements PluginSetup {
                         .map(directive ->
                                 new AclRule(
                                         input.zonesOrBlock(directive.args()),
-                                        directive.block().stream().map(AclSetup::parsePolicy).toList()))
+                                        directive.block().stream()
+                                                .map(AclSetup::parsePolicy)
+                                                .toList()))
                         .toList();
         return Optional.of(
                 new AclPlugin(rules, input.services().registry(), input.context().viewName()));

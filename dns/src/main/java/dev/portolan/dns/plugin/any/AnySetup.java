@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.any;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.RecordType;
@@ -37,7 +37,11 @@ public final class AnySetup implements PluginSetup {
         private static final ResourceRecord HINFO_ANSWER =
                 ResourceRecord.of(
                         new HINFORecord(
-                                Name.root, DClass.IN, TTL_SECONDS, "ANY obsoleted", "See RFC 8482"));
+                                Name.root,
+                                DClass.IN,
+                                TTL_SECONDS,
+                                "ANY obsoleted",
+                                "See RFC 8482"));
 
         @Override
         public String name() {

@@ -1,6 +1,4 @@
-/**
- * The {@code any} plugin, which gives minimal responses to ANY queries (RFC 8482).
- */
+/** The {@code any} plugin, which gives minimal responses to ANY queries (RFC 8482). */
 @NullMarked
 package dev.portolan.dns.plugin.any;
 

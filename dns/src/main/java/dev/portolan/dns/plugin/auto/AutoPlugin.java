@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.auto;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.file.ZoneFileLoader;
 import dev.portolan.dns.plugin.file.ZoneResponder;
@@ -13,16 +13,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code auto} plugin. Answers from the zone files found in the configured directories, and refuses a name that a directive covers but no file does.
+ * The {@code auto} plugin. Answers from the zone files found in the configured directories, and
+ * refuses a name that a directive covers but no file does.
  */
 final class AutoPlugin implements Plugin {
     private final List<ServedDirectory> directories;
 
     /**
- * The directory of one {@code auto} directive.
- * @param zones the directive's zones; names outside them are not served, even if the directory has a file for them
- */
-    record ServedDirectory(List<DomainName> zones, ZoneDirectory directory, ZoneResponder responder) {
+     * The directory of one {@code auto} directive.
+     *
+     * @param zones the directive's zones; names outside them are not served, even if the directory
+     *     has a file for them
+     */
+    record ServedDirectory(
+            List<DomainName> zones, ZoneDirectory directory, ZoneResponder responder) {
         boolean covers(DomainName name) {
             for (DomainName zone : zones) {
                 if (name.isWithin(zone)) {

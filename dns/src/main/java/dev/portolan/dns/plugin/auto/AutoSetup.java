@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.auto;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.file.FileSetup;
 import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.DomainName;
@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Parses the Corefile directive {@code auto [ZONES...] { directory DIR [REGEXP ORIGIN]; reload DURATION; fallthrough [ZONES...] }}, which appears once per directory.
+ * Parses the Corefile directive {@code auto [ZONES...] { directory DIR [REGEXP ORIGIN]; reload
+ * DURATION; fallthrough [ZONES...] }}, which appears once per directory.
  */
 public final class AutoSetup implements PluginSetup {
     @Override
@@ -72,7 +73,8 @@ public final class AutoSetup implements PluginSetup {
         input.context().beforeServing(directory::rescan);
         input.context()
                 .addTask(() -> {
-                    directory.zones()
+                    directory
+                            .zones()
                             .values()
                             .forEach(zone -> input.context().zoneChanges().publish(zone.origin()));
                     return PeriodicPluginTask.every(reloadInterval, "dns-auto", directory::rescan);
@@ -88,7 +90,8 @@ public final class AutoSetup implements PluginSetup {
             Pattern compiled = Pattern.compile(pattern.text());
             if (compiled.matcher("").groupCount() == 0) {
                 throw DirectiveArguments.error(
-                        pattern, "\"" + pattern.text() + "\" needs a capturing group, as in db\\.(.*)");
+                        pattern,
+                        "\"" + pattern.text() + "\" needs a capturing group, as in db\\.(.*)");
             }
             return new ZoneFilePattern(compiled, origin.text());
         } catch (PatternSyntaxException e) {

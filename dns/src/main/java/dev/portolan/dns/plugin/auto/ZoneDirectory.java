@@ -18,9 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * The zones loaded from a directory tree. Only one thread may rescan; any thread may read.
- */
+/** The zones loaded from a directory tree. Only one thread may rescan; any thread may read. */
 final class ZoneDirectory {
     private static final Logger log = LoggerFactory.getLogger(ZoneDirectory.class);
 
@@ -39,9 +37,7 @@ final class ZoneDirectory {
         return zones;
     }
 
-    /**
- * Loads new and changed zone files, and drops the zones whose files were deleted.
- */
+    /** Loads new and changed zone files, and drops the zones whose files were deleted. */
     void rescan() {
         Map<DomainName, ZoneFileLoader> found = new HashMap<>();
         for (Path file : listFiles()) {

@@ -7,7 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The rule by which {@code auto} recognizes zone files and derives each zone's origin from the file name.
+ * The rule by which {@code auto} recognizes zone files and derives each zone's origin from the file
+ * name.
+ *
  * @param pattern a regular expression with at least one group, matched anywhere in the file name
  * @param originTemplate the origin, in which <code>{1}</code> expands to the first group
  */
@@ -17,8 +19,9 @@ record ZoneFilePattern(Pattern pattern, String originTemplate) {
     private static final Pattern GROUP_REFERENCE = Pattern.compile("\\{([0-9]+)}");
 
     /**
- * Returns the origin for a file, or empty if the file name does not match or yields an invalid domain name.
- */
+     * Returns the origin for a file, or empty if the file name does not match or yields an invalid
+     * domain name.
+     */
     Optional<DomainName> zoneOf(String fileName) {
         Matcher matcher = pattern.matcher(fileName);
         if (!matcher.find()) {

@@ -1,6 +1,4 @@
-/**
- * The {@code auto} plugin, which serves every zone file in a directory.
- */
+/** The {@code auto} plugin, which serves every zone file in a directory. */
 @NullMarked
 package dev.portolan.dns.plugin.auto;
 

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.autopath;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The {@code autopath} plugin. If a query name ends in the client's first search domain and does not resolve, the plugin tries the remaining domains. It returns the first result behind a CNAME from the original name.
+ * The {@code autopath} plugin. If a query name ends in the client's first search domain and does
+ * not resolve, the plugin tries the remaining domains. It returns the first result behind a CNAME
+ * from the original name.
  */
 final class AutopathPlugin implements Plugin {
     private static final int MAX_NAME_BYTES = 255;
@@ -29,9 +31,10 @@ final class AutopathPlugin implements Plugin {
     private final Map<String, Counter> successes = new ConcurrentHashMap<>();
 
     /**
- * Creates the plugin.
- * @param zones the zones in which to complete the search path
- */
+     * Creates the plugin.
+     *
+     * @param zones the zones in which to complete the search path
+     */
     AutopathPlugin(List<DomainName> zones, SearchPath searchPath, MeterRegistry registry) {
         this.zones = List.copyOf(zones);
         this.searchPath = searchPath;
@@ -50,7 +53,9 @@ final class AutopathPlugin implements Plugin {
             return next.handle(request);
         }
         List<DomainName> path = searchPath.domainsFor(request);
-        if (path.isEmpty() || !queryName.isWithin(path.getFirst()) || queryName.equals(path.getFirst())) {
+        if (path.isEmpty()
+                || !queryName.isWithin(path.getFirst())
+                || queryName.equals(path.getFirst())) {
             return next.handle(request);
         }
         String[] shortName = queryName.labelsBelow(path.getFirst()).toArray(String[]::new);
@@ -73,8 +78,9 @@ final class AutopathPlugin implements Plugin {
     }
 
     /**
- * Returns true if the response is final. This includes NODATA, at which the client would also stop, and REFUSED.
- */
+     * Returns true if the response is final. This includes NODATA, at which the client would also
+     * stop, and REFUSED.
+     */
     private static boolean endsSearch(Reply reply) {
         return switch (reply.code()) {
             case ResponseCode.NXDOMAIN,
@@ -90,7 +96,8 @@ final class AutopathPlugin implements Plugin {
         successes.computeIfAbsent(request.server(), this::registerCounter).increment();
         DomainName queryName = request.query().name();
         List<ResourceRecord> records = reply.answers();
-        if (records.isEmpty() || records.stream().anyMatch(record -> record.owner().equals(queryName))) {
+        if (records.isEmpty()
+                || records.stream().anyMatch(record -> record.owner().equals(queryName))) {
             return reply;
         }
         ResourceRecord first = records.getFirst();

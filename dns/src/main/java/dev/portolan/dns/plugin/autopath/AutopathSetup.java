@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.autopath;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.kubernetes.ServedCluster;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/**
- * Parses the Corefile directive {@code autopath [ZONES...] RESOLV-CONF|@kubernetes}.
- */
+/** Parses the Corefile directive {@code autopath [ZONES...] RESOLV-CONF|@kubernetes}. */
 public final class AutopathSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(AutopathSetup.class);
     private static final Path HOST_RESOLV_CONF = Path.of("/etc/resolv.conf");
@@ -48,7 +46,9 @@ public final class AutopathSetup implements PluginSetup {
             path = fromKubernetes(input.context().shared(ServedCluster.class));
         } else if (source.startsWith("@")) {
             throw directive.error(
-                    "plugin \"" + source.substring(1) + "\" provides no search path; use @kubernetes or a resolv.conf file");
+                    "plugin \""
+                            + source.substring(1)
+                            + "\" provides no search path; use @kubernetes or a resolv.conf file");
         } else {
             path = fromResolvConf(directive, input.resolvePath(source));
         }
@@ -66,8 +66,9 @@ public final class AutopathSetup implements PluginSetup {
     }
 
     /**
- * Returns the search path of client pods: the cluster domains for the pod's namespace, then this host's domains.
- */
+     * Returns the search path of client pods: the cluster domains for the pod's namespace, then
+     * this host's domains.
+     */
     private static SearchPath fromKubernetes(Supplier<Optional<ServedCluster>> cluster) {
         List<DomainName> hostDomains = hostSearchPath();
         return request -> podSearchPath(cluster.get(), request, hostDomains);
@@ -90,7 +91,9 @@ public final class AutopathSetup implements PluginSetup {
             return SearchPath.withRoot(SearchPath.read(HOST_RESOLV_CONF));
         } catch (IOException | IllegalArgumentException e) {
             log.warn(
-                    "event=dns.autopath.no-search-path file={} reason=\"{}\"", HOST_RESOLV_CONF, e.getMessage());
+                    "event=dns.autopath.no-search-path file={} reason=\"{}\"",
+                    HOST_RESOLV_CONF,
+                    e.getMessage());
             return List.of(DomainName.ROOT);
         }
     }

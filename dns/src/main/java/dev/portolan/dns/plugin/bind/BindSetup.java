@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.bind;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code bind ADDRESS|INTERFACE... { except ADDRESS|INTERFACE... }}, which sets a server block's listen addresses.
+ * Parses the Corefile directive {@code bind ADDRESS|INTERFACE... { except ADDRESS|INTERFACE... }},
+ * which sets a server block's listen addresses.
  */
 public final class BindSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(BindSetup.class);
@@ -69,10 +70,14 @@ public final class BindSetup implements PluginSetup {
         try {
             NetworkInterface networkInterface = NetworkInterface.getByName(token.text());
             if (networkInterface != null) {
-                return networkInterface.inetAddresses().map(address -> format(address, networkInterface)).toList();
+                return networkInterface
+                        .inetAddresses()
+                        .map(address -> format(address, networkInterface))
+                        .toList();
             }
         } catch (SocketException e) {
-            throw DirectiveArguments.error(token, "cannot read the addresses of " + token.text() + ": " + e);
+            throw DirectiveArguments.error(
+                    token, "cannot read the addresses of " + token.text() + ": " + e);
         }
         return List.of(
                 IpLiteral.format(
@@ -84,9 +89,7 @@ public final class BindSetup implements PluginSetup {
                                                         + token.text()))));
     }
 
-    /**
- * Formats an address. A link-local IPv6 address gets the interface name as its scope.
- */
+    /** Formats an address. A link-local IPv6 address gets the interface name as its scope. */
     private static String format(InetAddress address, NetworkInterface networkInterface) {
         String text = IpLiteral.format(address.getAddress());
         return address.isLinkLocalAddress() && address.getAddress().length == 16

@@ -1,6 +1,4 @@
-/**
- * The {@code bind} plugin, which selects the addresses that a server block listens on.
- */
+/** The {@code bind} plugin, which selects the addresses that a server block listens on. */
 @NullMarked
 package dev.portolan.dns.plugin.bind;
 

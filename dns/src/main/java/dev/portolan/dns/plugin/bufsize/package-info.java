@@ -1,6 +1,4 @@
-/**
- * The {@code bufsize} plugin, which limits the size of UDP responses.
- */
+/** The {@code bufsize} plugin, which limits the size of UDP responses. */
 @NullMarked
 package dev.portolan.dns.plugin.bufsize;
 

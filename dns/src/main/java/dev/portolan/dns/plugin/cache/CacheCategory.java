@@ -11,36 +11,27 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The classification of a response that determines whether and for how long it is cached.
- */
+/** The classification of a response that determines whether and for how long it is cached. */
 enum CacheCategory {
-    /**
- * An answer or a referral.
- */
+    /** An answer or a referral. */
     POSITIVE,
-    /**
- * NXDOMAIN or NODATA, with an SOA record that gives the negative TTL (RFC 2308).
- */
+    /** NXDOMAIN or NODATA, with an SOA record that gives the negative TTL (RFC 2308). */
     NEGATIVE,
     /** SERVFAIL or NOTIMP. */
     FAILURE,
-    /**
- * A response that must not be cached, such as a truncated or client-specific one.
- */
+    /** A response that must not be cached, such as a truncated or client-specific one. */
     UNCACHEABLE;
 
-    /**
- * The TTL for referrals and for responses without records.
- */
+    /** The TTL for referrals and for responses without records. */
     private static final long DEFAULT_TTL_SECONDS = 5;
 
     private static final int RRSIG_EXPIRATION_OFFSET = 8;
 
     /**
- * Classifies a response.
- * @param nowSeconds the time in epoch seconds, used to detect expired signatures
- */
+     * Classifies a response.
+     *
+     * @param nowSeconds the time in epoch seconds, used to detect expired signatures
+     */
     static CacheCategory of(Query query, Reply reply, long nowSeconds) {
         if (reply.isClientSpecific()
                 || reply.truncated()
@@ -67,8 +58,8 @@ enum CacheCategory {
     }
 
     /**
- * Returns the lifetime that the response's records allow, before the configured limits apply.
- */
+     * Returns the lifetime that the response's records allow, before the configured limits apply.
+     */
     long ttlSeconds(Reply reply) {
         long minTtl = Long.MAX_VALUE;
         for (List<ResourceRecord> section :
@@ -85,8 +76,9 @@ enum CacheCategory {
     }
 
     /**
- * Returns true if the answer section has a record of the queried type at the end of the CNAME chain. Returns false if the chain loops or a name has conflicting CNAMEs.
- */
+     * Returns true if the answer section has a record of the queried type at the end of the CNAME
+     * chain. Returns false if the chain loops or a name has conflicting CNAMEs.
+     */
     static boolean answersQuery(Query query, Reply reply) {
         List<ResourceRecord> records = reply.answers();
         if (reply.code() != ResponseCode.NOERROR) {

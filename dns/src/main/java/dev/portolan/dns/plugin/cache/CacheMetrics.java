@@ -7,9 +7,7 @@ import io.micrometer.core.instrument.Tags;
 
 import java.util.List;
 
-/**
- * The {@code coredns_cache_*} metrics of one listener.
- */
+/** The {@code coredns_cache_*} metrics of one listener. */
 record CacheMetrics(
         Counter requests,
         Counter successHits,
@@ -21,10 +19,11 @@ record CacheMetrics(
         Counter denialEvictions) {
 
     /**
- * Registers the counters and size gauges.
- * @param zones the cached zones
- * @param view the view name of the server block
- */
+     * Registers the counters and size gauges.
+     *
+     * @param zones the cached zones
+     * @param view the view name of the server block
+     */
     static CacheMetrics register(
             MeterRegistry registry,
             String server,
@@ -56,9 +55,11 @@ record CacheMetrics(
     }
 
     /**
- * Registers the gauge, replacing one that still refers to the cache from before a Corefile reload.
- */
-    private static void registerSizeGauge(MeterRegistry registry, ResponseLruCache cache, Tags tags) {
+     * Registers the gauge, replacing one that still refers to the cache from before a Corefile
+     * reload.
+     */
+    private static void registerSizeGauge(
+            MeterRegistry registry, ResponseLruCache cache, Tags tags) {
         Gauge previous = registry.find("coredns_cache_entries").tags(tags).gauge();
         if (previous != null) {
             registry.remove(previous);

@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.cache;
 
-import dev.portolan.dns.plugin.QueryHandler;
-import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.CacheHitCounter;
+import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.HeaderFlags;
@@ -29,21 +29,20 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The {@code cache} plugin. Caches responses for their TTL, including negative ones (RFC 2308). Optionally prefetches popular entries and serves stale ones (RFC 8767). Client-specific responses are never cached.
+ * The {@code cache} plugin. Caches responses for their TTL, including negative ones (RFC 2308).
+ * Optionally prefetches popular entries and serves stale ones (RFC 8767). Client-specific responses
+ * are never cached.
  */
 final class CachePlugin implements Plugin, CacheHitCounter {
-    /**
- * The limit on concurrent background refreshes. Further refreshes are skipped.
- */
+    /** The limit on concurrent background refreshes. Further refreshes are skipped. */
     static final int MAX_BACKGROUND_REFRESHES = 1024;
 
     private static final Logger log = LoggerFactory.getLogger(CachePlugin.class);
     private static final int OPCODE_QUERY = 0;
 
-    /**
- * The context needed to fetch a response from the next plugin and cache it.
- */
-    private record CacheLookup(Request request, ResponseLruCache.Key key, QueryHandler next, CacheMetrics counters) {
+    /** The context needed to fetch a response from the next plugin and cache it. */
+    private record CacheLookup(
+            Request request, ResponseLruCache.Key key, QueryHandler next, CacheMetrics counters) {
         CacheLookup inBackground() {
             return new CacheLookup(request.forBackgroundTask(), key, next, counters);
         }
@@ -59,9 +58,10 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     private final Semaphore refreshPermits = new Semaphore(MAX_BACKGROUND_REFRESHES);
 
     /**
- * Creates the plugin with an empty cache.
- * @param view the view name of the server block, used as a metric label
- */
+     * Creates the plugin with an empty cache.
+     *
+     * @param view the view name of the server block, used as a metric label
+     */
     CachePlugin(CacheSettings settings, InstantSource clock, MeterRegistry registry, String view) {
         this.settings = settings;
         this.clock = clock;
@@ -75,9 +75,7 @@ final class CachePlugin implements Plugin, CacheHitCounter {
         return "cache";
     }
 
-    /**
- * Returns a constant, because client-specific responses pass through this plugin uncached.
- */
+    /** Returns a constant, because client-specific responses pass through this plugin uncached. */
     @Override
     public long clientCacheVersion() {
         return 0;
@@ -97,9 +95,7 @@ final class CachePlugin implements Plugin, CacheHitCounter {
         return settings.stale().verifyTimeout().isPositive();
     }
 
-    /**
- * Returns true if the cache holds an unexpired response to the query.
- */
+    /** Returns true if the cache holds an unexpired response to the query. */
     @Override
     public boolean answersWithoutBlocking(Request request) {
         Query query = request.query();
@@ -124,7 +120,8 @@ final class CachePlugin implements Plugin, CacheHitCounter {
         Optional<ResponseCacheEntry> cached = store.find(key, nowMillis);
         if (cached.isEmpty()) {
             counters.misses().increment();
-            return maskAdFlag(query, fetch(new CacheLookup(request, key, next, counters), false).reply());
+            return maskAdFlag(
+                    query, fetch(new CacheLookup(request, key, next, counters), false).reply());
         }
         ResponseCacheEntry entry = cached.get();
         counters.recordHit(entry.cacheCategory());
@@ -132,7 +129,8 @@ final class CachePlugin implements Plugin, CacheHitCounter {
         if (remainingSeconds <= 0) {
             return serveExpired(new CacheLookup(request, key, next, counters), entry);
         }
-        if (shouldPrefetch(entry, remainingSeconds, nowMillis) && entry.tryBeginRefresh(nowMillis)) {
+        if (shouldPrefetch(entry, remainingSeconds, nowMillis)
+                && entry.tryBeginRefresh(nowMillis)) {
             refreshInBackground(new CacheLookup(request, key, next, counters), entry, fresh -> {});
         }
         long ttl = settings.keepTtl() ? entry.ttlSeconds() : remainingSeconds;
@@ -148,7 +146,8 @@ final class CachePlugin implements Plugin, CacheHitCounter {
         return false;
     }
 
-    private boolean shouldPrefetch(ResponseCacheEntry entry, long remainingSeconds, long nowMillis) {
+    private boolean shouldPrefetch(
+            ResponseCacheEntry entry, long remainingSeconds, long nowMillis) {
         CacheSettings.Prefetch prefetch = settings.prefetch();
         return prefetch.minHits() > 0
                 && entry.recordHit(nowMillis, prefetch.maxGap().toMillis()) >= prefetch.minHits()
@@ -156,14 +155,19 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     }
 
     /**
- * Queries the next plugin and caches the response. Always sets the AD flag, so that the entry can also serve clients that request it.
- * @param isRefresh whether the response may replace an existing entry
- */
+     * Queries the next plugin and caches the response. Always sets the AD flag, so that the entry
+     * can also serve clients that request it.
+     *
+     * @param isRefresh whether the response may replace an existing entry
+     */
     private CachedResponseStore.PutResult fetch(CacheLookup lookup, boolean isRefresh) {
         Request request = lookup.request();
         Query query = request.query();
         Reply reply =
-                lookup.next().handle(request.withQuery(query.withFlag(HeaderFlags.AUTHENTIC_DATA, true)));
+                lookup.next()
+                        .handle(
+                                request.withQuery(
+                                        query.withFlag(HeaderFlags.AUTHENTIC_DATA, true)));
         CachedResponseStore.PutResult putResult =
                 store.put(lookup.key(), query, reply, clock.millis(), isRefresh);
         if (putResult.evicted()) {
@@ -183,16 +187,21 @@ final class CachePlugin implements Plugin, CacheHitCounter {
             refreshInBackground(lookup, entry, ignored -> {});
         }
         lookup.counters().servedStale().increment();
-        long ttl = stale.ttlSeconds() == 0 && settings.keepTtl() ? entry.ttlSeconds() : stale.ttlSeconds();
+        long ttl =
+                stale.ttlSeconds() == 0 && settings.keepTtl()
+                        ? entry.ttlSeconds()
+                        : stale.ttlSeconds();
         return entry.render(query.name(), ttl, acceptsAdFlag(query), true);
     }
 
     /**
- * Refreshes an expired entry for {@code serve_stale verify}. Returns empty if the refresh fails or times out, or is skipped because another is in flight or has just failed.
- */
+     * Refreshes an expired entry for {@code serve_stale verify}. Returns empty if the refresh fails
+     * or times out, or is skipped because another is in flight or has just failed.
+     */
     private Optional<Reply> revalidate(CacheLookup lookup, ResponseCacheEntry entry) {
         CacheSettings.ServeStale stale = settings.stale();
-        boolean singleFlight = stale.verifyTimeout().isPositive() || stale.recheckInterval().isPositive();
+        boolean singleFlight =
+                stale.verifyTimeout().isPositive() || stale.recheckInterval().isPositive();
         if (singleFlight && !entry.tryBeginRefresh(clock.millis())) {
             return Optional.empty();
         }
@@ -205,8 +214,9 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     }
 
     /**
- * Fetches a replacement for an entry. Returns empty if the stale entry is preferable to the new response.
- */
+     * Fetches a replacement for an entry. Returns empty if the stale entry is preferable to the new
+     * response.
+     */
     private Optional<Reply> refresh(CacheLookup lookup, ResponseCacheEntry entry) {
         boolean expired = entry.remainingSeconds(clock.millis()) <= 0;
         boolean refreshed = false;
@@ -221,10 +231,12 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     }
 
     /**
- * Runs {@link #refresh} on a virtual thread, unless too many refreshes are in flight.
- * @param whenDone receives the result, or empty if the refresh was skipped or failed
- */
-    private void refreshInBackground(CacheLookup lookup, ResponseCacheEntry entry, Consumer<Optional<Reply>> whenDone) {
+     * Runs {@link #refresh} on a virtual thread, unless too many refreshes are in flight.
+     *
+     * @param whenDone receives the result, or empty if the refresh was skipped or failed
+     */
+    private void refreshInBackground(
+            CacheLookup lookup, ResponseCacheEntry entry, Consumer<Optional<Reply>> whenDone) {
         if (!refreshPermits.tryAcquire()) {
             entry.endRefresh(Long.MIN_VALUE);
             whenDone.accept(Optional.empty());
@@ -237,7 +249,8 @@ final class CachePlugin implements Plugin, CacheHitCounter {
             try {
                 fresh = refresh(backgroundLookup, entry);
             } catch (RuntimeException e) {
-                log.warn("event=dns.cache.refresh-failed name={}", backgroundLookup.key().name(), e);
+                log.warn(
+                        "event=dns.cache.refresh-failed name={}", backgroundLookup.key().name(), e);
             } finally {
                 refreshPermits.release();
                 whenDone.accept(fresh);
@@ -264,8 +277,9 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     }
 
     /**
- * Returns true if the query sets DO or AD, so that the response may carry the AD flag (RFC 6840 §5.7).
- */
+     * Returns true if the query sets DO or AD, so that the response may carry the AD flag (RFC 6840
+     * §5.7).
+     */
     private static boolean acceptsAdFlag(Query query) {
         return query.dnssecOk() || (query.flags() & HeaderFlags.AUTHENTIC_DATA) != 0;
     }

@@ -7,6 +7,7 @@ import java.util.List;
 
 /**
  * The options of the {@code cache} directive.
+ *
  * @param zones the zones to cache
  * @param success the limits for positive responses
  * @param denial the limits for negative responses
@@ -26,11 +27,13 @@ record CacheSettings(
     }
 
     /**
- * The size and TTL limits of the positive or the negative cache.
- * @param capacity the maximum number of entries
- * @param disabledZones the zones excluded from this cache
- */
-    record Retention(int capacity, long maxTtlSeconds, long minTtlSeconds, List<DomainName> disabledZones) {
+     * The size and TTL limits of the positive or the negative cache.
+     *
+     * @param capacity the maximum number of entries
+     * @param disabledZones the zones excluded from this cache
+     */
+    record Retention(
+            int capacity, long maxTtlSeconds, long minTtlSeconds, List<DomainName> disabledZones) {
         Retention {
             disabledZones = List.copyOf(disabledZones);
         }
@@ -44,8 +47,9 @@ record CacheSettings(
         }
 
         /**
- * Clamps a response's TTL to the configured range. The maximum wins if it is below the minimum.
- */
+         * Clamps a response's TTL to the configured range. The maximum wins if it is below the
+         * minimum.
+         */
         long clampTtl(long ttlSeconds) {
             return Math.min(maxTtlSeconds, Math.max(minTtlSeconds, ttlSeconds));
         }
@@ -61,24 +65,26 @@ record CacheSettings(
     }
 
     /**
- * The conditions for refreshing an entry before it expires.
- * @param minHits the number of hits that makes an entry popular, or 0 to disable prefetching
- * @param maxGap the idle time that resets the hit count
- * @param percentage the remaining share of the TTL at which to prefetch
- */
+     * The conditions for refreshing an entry before it expires.
+     *
+     * @param minHits the number of hits that makes an entry popular, or 0 to disable prefetching
+     * @param maxGap the idle time that resets the hit count
+     * @param percentage the remaining share of the TTL at which to prefetch
+     */
     record Prefetch(int minHits, Duration maxGap, int percentage) {
         static final Prefetch DISABLED = new Prefetch(0, Duration.ofMinutes(1), 10);
     }
 
     /**
- * The options for serving expired entries (RFC 8767).
- * @param maxStaleness the time after expiry during which an entry is usable, or zero to disable
- * @param verify whether to attempt a refresh before serving a stale entry
- * @param verifyTimeout the time to wait for that refresh, or zero for no limit
- * @param ttlSeconds the TTL of stale responses
- * @param recheckInterval the backoff after a failed refresh
- * @param preferPositive whether an older positive response wins over a newer negative one
- */
+     * The options for serving expired entries (RFC 8767).
+     *
+     * @param maxStaleness the time after expiry during which an entry is usable, or zero to disable
+     * @param verify whether to attempt a refresh before serving a stale entry
+     * @param verifyTimeout the time to wait for that refresh, or zero for no limit
+     * @param ttlSeconds the TTL of stale responses
+     * @param recheckInterval the backoff after a failed refresh
+     * @param preferPositive whether an older positive response wins over a newer negative one
+     */
     record ServeStale(
             Duration maxStaleness,
             boolean verify,
@@ -90,7 +96,8 @@ record CacheSettings(
                 new ServeStale(Duration.ZERO, false, Duration.ZERO, 0, Duration.ZERO, false);
 
         ServeStale preferringPositive() {
-            return new ServeStale(maxStaleness, verify, verifyTimeout, ttlSeconds, recheckInterval, true);
+            return new ServeStale(
+                    maxStaleness, verify, verifyTimeout, ttlSeconds, recheckInterval, true);
         }
     }
 }

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.cache;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.time.Duration;
@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code cache [TTL] [ZONES...] { success CAPACITY [TTL] [MINTTL]; denial …; prefetch AMOUNT [[DURATION] [PERCENTAGE%]]; serve_stale …; serve_stale_policy prefer_positive; servfail DURATION; disable success|denial [ZONES...]; keepttl }}.
+ * Parses the Corefile directive {@code cache [TTL] [ZONES...] { success CAPACITY [TTL] [MINTTL];
+ * denial …; prefetch AMOUNT [[DURATION] [PERCENTAGE%]]; serve_stale …; serve_stale_policy
+ * prefer_positive; servfail DURATION; disable success|denial [ZONES...]; keepttl }}.
  */
 public final class CacheSetup implements PluginSetup {
     private static final int SHARDS = 256;
@@ -53,14 +55,20 @@ public final class CacheSetup implements PluginSetup {
         return Optional.of(plugin);
     }
 
-    /**
- * Collects the options in the directive's block, line by line.
- */
+    /** Collects the options in the directive's block, line by line. */
     private static final class OptionsParser {
         private CacheSettings.Retention success =
-                new CacheSettings.Retention(DEFAULT_CAPACITY, DEFAULT_MAX_TTL_SECONDS, DEFAULT_MIN_TTL_SECONDS, List.of());
+                new CacheSettings.Retention(
+                        DEFAULT_CAPACITY,
+                        DEFAULT_MAX_TTL_SECONDS,
+                        DEFAULT_MIN_TTL_SECONDS,
+                        List.of());
         private CacheSettings.Retention denial =
-                new CacheSettings.Retention(DEFAULT_CAPACITY, DEFAULT_MAX_DENIAL_TTL_SECONDS, DEFAULT_MIN_TTL_SECONDS, List.of());
+                new CacheSettings.Retention(
+                        DEFAULT_CAPACITY,
+                        DEFAULT_MAX_DENIAL_TTL_SECONDS,
+                        DEFAULT_MIN_TTL_SECONDS,
+                        List.of());
         private Duration servfailTtl = DEFAULT_SERVFAIL_TTL;
         private boolean keepTtl;
         private CacheSettings.Prefetch prefetch = CacheSettings.Prefetch.DISABLED;
@@ -72,7 +80,8 @@ public final class CacheSetup implements PluginSetup {
                 case "success" -> success = parseRetention(line, success);
                 case "denial" -> denial = parseRetention(line, denial);
                 case "prefetch" -> prefetch = parsePrefetch(line);
-                case "serve_stale" -> stale = Optional.of(ServeStaleParser.parse(line, input.rules()));
+                case "serve_stale" ->
+                        stale = Optional.of(ServeStaleParser.parse(line, input.rules()));
                 case "serve_stale_policy" -> {
                     if (stalePolicyLine.isPresent()) {
                         throw line.error("serve_stale_policy can only be specified once");
@@ -103,7 +112,8 @@ public final class CacheSetup implements PluginSetup {
             switch (line.args().getFirst().text()) {
                 case "success" -> success = success.disabledIn(zones);
                 case "denial" -> denial = denial.disabledIn(zones);
-                default -> throw line.error("the first argument of disable must be success or denial");
+                default ->
+                        throw line.error("the first argument of disable must be success or denial");
             }
         }
 
@@ -127,23 +137,28 @@ public final class CacheSetup implements PluginSetup {
         return text.matches("[+-]?[0-9]+");
     }
 
-    private static CacheSettings.Retention parseRetention(Directive line, CacheSettings.Retention defaults) {
+    private static CacheSettings.Retention parseRetention(
+            Directive line, CacheSettings.Retention defaults) {
         List<CorefileToken> args = line.args();
         if (args.isEmpty() || args.size() > 3) {
             throw line.wrongArguments();
         }
         int capacity =
-                Math.max(MIN_CAPACITY, DirectiveArguments.integer(args.getFirst(), 0, Integer.MAX_VALUE));
+                Math.max(
+                        MIN_CAPACITY,
+                        DirectiveArguments.integer(args.getFirst(), 0, Integer.MAX_VALUE));
         long max =
-                args.size() > 1 ? DirectiveArguments.integer(args.get(1), 1, Integer.MAX_VALUE) : defaults.maxTtlSeconds();
+                args.size() > 1
+                        ? DirectiveArguments.integer(args.get(1), 1, Integer.MAX_VALUE)
+                        : defaults.maxTtlSeconds();
         long min =
-                args.size() > 2 ? DirectiveArguments.integer(args.get(2), 0, Integer.MAX_VALUE) : defaults.minTtlSeconds();
+                args.size() > 2
+                        ? DirectiveArguments.integer(args.get(2), 0, Integer.MAX_VALUE)
+                        : defaults.minTtlSeconds();
         return new CacheSettings.Retention(capacity, max, min, defaults.disabledZones());
     }
 
-    /**
- * Parses {@code prefetch AMOUNT [[DURATION] [PERCENTAGE%]]}.
- */
+    /** Parses {@code prefetch AMOUNT [[DURATION] [PERCENTAGE%]]}. */
     private static CacheSettings.Prefetch parsePrefetch(Directive line) {
         List<CorefileToken> args = line.args();
         if (args.isEmpty() || args.size() > 3) {
@@ -159,11 +174,13 @@ public final class CacheSetup implements PluginSetup {
     private static int parsePercentage(CorefileToken token) {
         String text = token.text();
         if (!text.matches("[0-9]{1,3}%")) {
-            throw DirectiveArguments.error(token, "\"" + text + "\" is not a percentage such as 10%");
+            throw DirectiveArguments.error(
+                    token, "\"" + text + "\" is not a percentage such as 10%");
         }
         int number = Integer.parseInt(text.substring(0, text.length() - 1));
         if (number < 10 || number > 90) {
-            throw DirectiveArguments.error(token, "percentage should fall in range [10, 90]: " + number);
+            throw DirectiveArguments.error(
+                    token, "percentage should fall in range [10, 90]: " + number);
         }
         return number;
     }

@@ -7,9 +7,11 @@ import dev.portolan.dns.wire.ResponseCode;
 import java.util.Optional;
 
 /**
- * The positive and negative caches of the {@code cache} plugin, with the rules for storing and choosing entries.
- * 
- * <p>The caches are separate so that queries for nonexistent names cannot evict positive responses. By default the newer response to a query wins, but SERVFAIL never replaces an answer.
+ * The positive and negative caches of the {@code cache} plugin, with the rules for storing and
+ * choosing entries.
+ *
+ * <p>The caches are separate so that queries for nonexistent names cannot evict positive responses.
+ * By default the newer response to a query wins, but SERVFAIL never replaces an answer.
  */
 final class CachedResponseStore {
     private final CacheSettings settings;
@@ -31,14 +33,16 @@ final class CachedResponseStore {
     }
 
     /**
- * Returns the best usable entry, which may be stale.
- * @param nowMillis the time in epoch milliseconds
- */
+     * Returns the best usable entry, which may be stale.
+     *
+     * @param nowMillis the time in epoch milliseconds
+     */
     Optional<ResponseCacheEntry> find(ResponseLruCache.Key key, long nowMillis) {
         boolean preferPositive = settings.stale().preferPositive();
         Optional<ResponseCacheEntry> positive = success.get(key);
         if (positive.isPresent()) {
-            Optional<ResponseCacheEntry> best = preferPositive ? positive.get().latestAnswer() : positive;
+            Optional<ResponseCacheEntry> best =
+                    preferPositive ? positive.get().latestAnswer() : positive;
             if (isUsable(best, nowMillis)) {
                 return best;
             }
@@ -61,18 +65,23 @@ final class CachedResponseStore {
     }
 
     /**
- * The result of offering a response to the cache.
- * @param reply the response; if it is cacheable, all its TTLs are set to the cache lifetime
- * @param answersQuery whether the response contains a record of the queried type
- */
-    record PutResult(Reply reply, CacheCategory cacheCategory, boolean answersQuery, boolean evicted) {}
+     * The result of offering a response to the cache.
+     *
+     * @param reply the response; if it is cacheable, all its TTLs are set to the cache lifetime
+     * @param answersQuery whether the response contains a record of the queried type
+     */
+    record PutResult(
+            Reply reply, CacheCategory cacheCategory, boolean answersQuery, boolean evicted) {}
 
     /**
- * Stores a response if it is cacheable.
- * @param nowMillis the time in epoch milliseconds
- * @param isRefresh whether the response refreshes an existing entry, in which case a failure is not stored
- */
-    PutResult put(ResponseLruCache.Key key, Query query, Reply reply, long nowMillis, boolean isRefresh) {
+     * Stores a response if it is cacheable.
+     *
+     * @param nowMillis the time in epoch milliseconds
+     * @param isRefresh whether the response refreshes an existing entry, in which case a failure is
+     *     not stored
+     */
+    PutResult put(
+            ResponseLruCache.Key key, Query query, Reply reply, long nowMillis, boolean isRefresh) {
         CacheCategory cacheCategory = CacheCategory.of(query, reply, nowMillis / 1000);
         boolean answersQuery = CacheCategory.answersQuery(query, reply);
         if (cacheCategory == CacheCategory.UNCACHEABLE) {
@@ -92,12 +101,16 @@ final class CachedResponseStore {
         Optional<ResponseCacheEntry> previous = success.get(key);
         removeSuperseded(key, cacheCategory, answersQuery);
         boolean evicted = false;
-        if (ttl > 0 && retention.isEnabledFor(query.name()) && !(isRefresh && cacheCategory == CacheCategory.FAILURE)) {
+        if (ttl > 0
+                && retention.isEnabledFor(query.name())
+                && !(isRefresh && cacheCategory == CacheCategory.FAILURE)) {
             Optional<ResponseCacheEntry> previousAnswer =
                     settings.stale().preferPositive() && !answersQuery
                             ? previous.flatMap(ResponseCacheEntry::latestAnswer)
                             : Optional.empty();
-            var entry = new ResponseCacheEntry(capped, cacheCategory, answersQuery, nowMillis, ttl, previousAnswer);
+            var entry =
+                    new ResponseCacheEntry(
+                            capped, cacheCategory, answersQuery, nowMillis, ttl, previousAnswer);
             if (isRefresh) {
                 previous.ifPresent(entry::inheritHits);
             }
@@ -106,7 +119,8 @@ final class CachedResponseStore {
         return new PutResult(capped, cacheCategory, answersQuery, evicted);
     }
 
-    private void removeSuperseded(ResponseLruCache.Key key, CacheCategory cacheCategory, boolean answersQuery) {
+    private void removeSuperseded(
+            ResponseLruCache.Key key, CacheCategory cacheCategory, boolean answersQuery) {
         boolean preferPositive = settings.stale().preferPositive();
         if (cacheCategory == CacheCategory.POSITIVE && (answersQuery || !preferPositive)) {
             denial.remove(key);
@@ -116,13 +130,14 @@ final class CachedResponseStore {
     }
 
     /**
- * Returns true if the new response should be served instead of the stale entry (RFC 8767 §4).
- */
+     * Returns true if the new response should be served instead of the stale entry (RFC 8767 §4).
+     */
     boolean supersedes(ResponseCacheEntry stale, PutResult fresh) {
         int code = fresh.reply().code();
         boolean isDefinitive =
                 (code == ResponseCode.NOERROR || code == ResponseCode.NXDOMAIN)
-                        && (fresh.cacheCategory() != CacheCategory.UNCACHEABLE || fresh.reply().isClientSpecific());
+                        && (fresh.cacheCategory() != CacheCategory.UNCACHEABLE
+                                || fresh.reply().isClientSpecific());
         boolean losesAnswer =
                 settings.stale().preferPositive()
                         && stale.latestAnswer().isPresent()

@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A cached response with its hit count and refresh state. Thread-safe.
- * 
- * <p>The entry remembers the last response it rendered, so identical queries within one second share that object and no records are copied.
+ *
+ * <p>The entry remembers the last response it rendered, so identical queries within one second
+ * share that object and no records are copied.
  */
 final class ResponseCacheEntry {
     private static final EdnsOption STALE = EdnsOption.extendedError(3, "");
@@ -33,19 +34,18 @@ final class ResponseCacheEntry {
     private int hits;
     private long lastHitMillis;
 
-    /**
- * The arguments and result of the last call to {@link #render}.
- */
+    /** The arguments and result of the last call to {@link #render}. */
     private record Rendered(
             DomainName name, long ttlSeconds, boolean keepAdFlag, boolean stale, Reply reply) {}
 
     /**
- * Creates an entry.
- * @param answersQuery whether the response contains a record of the queried type
- * @param storedAtMillis the time of caching, in epoch milliseconds
- * @param ttlSeconds the lifetime of the entry, which is also the TTL of all its records
- * @param previousAnswer an older entry that answers the query, if this one does not
- */
+     * Creates an entry.
+     *
+     * @param answersQuery whether the response contains a record of the queried type
+     * @param storedAtMillis the time of caching, in epoch milliseconds
+     * @param ttlSeconds the lifetime of the entry, which is also the TTL of all its records
+     * @param previousAnswer an older entry that answers the query, if this one does not
+     */
     ResponseCacheEntry(
             Reply reply,
             CacheCategory cacheCategory,
@@ -73,9 +73,7 @@ final class ResponseCacheEntry {
         this.lastHitMillis = storedAtMillis;
     }
 
-    /**
- * Estimates the heap retained by the entry's records.
- */
+    /** Estimates the heap retained by the entry's records. */
     long retainedBytes() {
         return reply.allRecords().stream().mapToLong(ResourceRecord::retainedBytes).sum()
                 + previousAnswer.map(ResponseCacheEntry::retainedBytes).orElse(0L);
@@ -85,33 +83,28 @@ final class ResponseCacheEntry {
         return cacheCategory;
     }
 
-    /**
- * Returns the TTL with which the entry was stored.
- */
+    /** Returns the TTL with which the entry was stored. */
     long ttlSeconds() {
         return ttlSeconds;
     }
 
-    /**
- * Returns the remaining TTL, which is zero or negative after expiry.
- */
+    /** Returns the remaining TTL, which is zero or negative after expiry. */
     long remainingSeconds(long nowMillis) {
         return ttlSeconds - Math.floorDiv(nowMillis - storedAtMillis, 1000L);
     }
 
-    /**
- * Returns this entry if it answers the query, otherwise the older entry that did, if any.
- */
+    /** Returns this entry if it answers the query, otherwise the older entry that did, if any. */
     Optional<ResponseCacheEntry> latestAnswer() {
         return answersQuery ? Optional.of(this) : previousAnswer;
     }
 
     /**
- * Builds the response for a cache hit.
- * @param name the query name; records with this owner take on its letter case
- * @param keepAdFlag whether the client may see the AD flag
- * @param stale whether to add an Extended DNS Error that marks the response as stale
- */
+     * Builds the response for a cache hit.
+     *
+     * @param name the query name; records with this owner take on its letter case
+     * @param keepAdFlag whether the client may see the AD flag
+     * @param stale whether to add an Extended DNS Error that marks the response as stale
+     */
     Reply render(DomainName name, long responseTtl, boolean keepAdFlag, boolean stale) {
         Rendered last = lastRendered;
         if (last.ttlSeconds == responseTtl
@@ -129,40 +122,43 @@ final class ResponseCacheEntry {
             response = response.withFlag(HeaderFlags.AUTHENTIC_DATA, false);
         }
         if (stale) {
-            response = response.with(reply.code() == ResponseCode.NXDOMAIN ? STALE_NXDOMAIN : STALE);
+            response =
+                    response.with(reply.code() == ResponseCode.NXDOMAIN ? STALE_NXDOMAIN : STALE);
         }
         lastRendered = new Rendered(name, responseTtl, keepAdFlag, stale, response);
         return response;
     }
 
-/**
- * Returns the records with the given TTL, and with the query name's letter case where it is the owner.
- */
-    static List<ResourceRecord> rewriteRecords(List<ResourceRecord> records, DomainName name, long ttlSeconds) {
+    /**
+     * Returns the records with the given TTL, and with the query name's letter case where it is the
+     * owner.
+     */
+    static List<ResourceRecord> rewriteRecords(
+            List<ResourceRecord> records, DomainName name, long ttlSeconds) {
         if (records.isEmpty()) {
             return records;
         }
         List<ResourceRecord> rewritten = new ArrayList<>(records.size());
         for (ResourceRecord record : records) {
             ResourceRecord copy = record.withTtl(ttlSeconds);
-            boolean keepOwner = !record.owner().equals(name) || record.owner().equalsCaseSensitive(name);
+            boolean keepOwner =
+                    !record.owner().equals(name) || record.owner().equalsCaseSensitive(name);
             rewritten.add(keepOwner ? copy : copy.withOwner(name));
         }
         return rewritten;
     }
 
     /**
- * Counts a hit and returns the hit count. The count restarts after an idle period longer than {@code maxGapMillis}.
- */
+     * Counts a hit and returns the hit count. The count restarts after an idle period longer than
+     * {@code maxGapMillis}.
+     */
     synchronized int recordHit(long nowMillis, long maxGapMillis) {
         hits = nowMillis - lastHitMillis > maxGapMillis ? 1 : hits + 1;
         lastHitMillis = nowMillis;
         return hits;
     }
 
-    /**
- * Copies the hit count from the entry that this one replaces.
- */
+    /** Copies the hit count from the entry that this one replaces. */
     void inheritHits(ResponseCacheEntry previous) {
         int count;
         synchronized (previous) {
@@ -174,16 +170,17 @@ final class ResponseCacheEntry {
     }
 
     /**
- * Claims the right to refresh the entry. Returns false if a refresh is in flight or in backoff.
- */
+     * Claims the right to refresh the entry. Returns false if a refresh is in flight or in backoff.
+     */
     boolean tryBeginRefresh(long nowMillis) {
         return nowMillis >= retryAtMillis && refreshing.compareAndSet(false, true);
     }
 
     /**
- * Marks the refresh as finished.
- * @param notBeforeMillis the earliest time for the next refresh, in epoch milliseconds
- */
+     * Marks the refresh as finished.
+     *
+     * @param notBeforeMillis the earliest time for the next refresh, in epoch milliseconds
+     */
     void endRefresh(long notBeforeMillis) {
         retryAtMillis = notBeforeMillis;
         refreshing.set(false);

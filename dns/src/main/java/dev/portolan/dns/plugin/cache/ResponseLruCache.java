@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
-/**
- * A sharded LRU map of responses, bounded by entry count and by memory. Thread-safe.
- */
+/** A sharded LRU map of responses, bounded by entry count and by memory. Thread-safe. */
 final class ResponseLruCache {
     private static final int SHARDS = 256;
 
@@ -20,9 +18,10 @@ final class ResponseLruCache {
     private final Shard[] shards = new Shard[SHARDS];
 
     /**
- * Creates an empty cache.
- * @param capacity the maximum number of entries over all shards
- */
+     * Creates an empty cache.
+     *
+     * @param capacity the maximum number of entries over all shards
+     */
     ResponseLruCache(int capacity) {
         for (int i = 0; i < SHARDS; i++) {
             shards[i] = new Shard(Math.max(1, capacity / SHARDS));
@@ -30,8 +29,9 @@ final class ResponseLruCache {
     }
 
     /**
- * The query fields that determine a response. The client subnet is not included, because subnet-specific responses are never cached.
- */
+     * The query fields that determine a response. The client subnet is not included, because
+     * subnet-specific responses are never cached.
+     */
     record Key(
             DomainName name,
             int type,
@@ -59,8 +59,9 @@ final class ResponseLruCache {
     }
 
     /**
- * Stores an entry unless it exceeds its shard's memory budget. Returns true if another entry was evicted.
- */
+     * Stores an entry unless it exceeds its shard's memory budget. Returns true if another entry
+     * was evicted.
+     */
     boolean put(Key key, ResponseCacheEntry entry) {
         return shard(key).put(key, entry);
     }
@@ -83,11 +84,13 @@ final class ResponseLruCache {
     }
 
     /**
- * One independently locked part of the cache. Stores {@code Optional} values so that a lookup allocates nothing.
- */
+     * One independently locked part of the cache. Stores {@code Optional} values so that a lookup
+     * allocates nothing.
+     */
     private static final class Shard {
         private final ReentrantLock lock = new ReentrantLock();
-        private final Map<Key, Optional<ResponseCacheEntry>> entries = new LinkedHashMap<>(16, 0.75f, true);
+        private final Map<Key, Optional<ResponseCacheEntry>> entries =
+                new LinkedHashMap<>(16, 0.75f, true);
         private final int capacity;
         private long retainedBytes;
 

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.cache;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.zone.AnswerRules;
 
@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Parses the cache option {@code serve_stale [DURATION [immediate [TTL [RECHECK]] | verify [TIMEOUT [TTL [RECHECK]]]]]}.
+ * Parses the cache option {@code serve_stale [DURATION [immediate [TTL [RECHECK]] | verify [TIMEOUT
+ * [TTL [RECHECK]]]]]}.
  */
 final class ServeStaleParser {
     private static final Duration DEFAULT_MAX_STALENESS = Duration.ofHours(1);
@@ -19,15 +20,19 @@ final class ServeStaleParser {
     private static final long MAX_TTL_SECONDS = 0xffff_ffffL;
 
     /**
- * The default TTL of stale responses under {@code strict}, as RFC 8767 §4 recommends. CoreDNS uses 0.
- */
+     * The default TTL of stale responses under {@code strict}, as RFC 8767 §4 recommends. CoreDNS
+     * uses 0.
+     */
     private static final long STRICT_TTL_SECONDS = 30;
 
     private ServeStaleParser() {}
 
     static CacheSettings.ServeStale parse(Directive line, AnswerRules rules) {
         List<CorefileToken> args = line.args();
-        Duration maxStaleness = args.isEmpty() ? DEFAULT_MAX_STALENESS : DirectiveArguments.duration(args.getFirst());
+        Duration maxStaleness =
+                args.isEmpty()
+                        ? DEFAULT_MAX_STALENESS
+                        : DirectiveArguments.duration(args.getFirst());
         boolean verify = args.size() > 1 && isVerifyMode(args.get(1));
         int ttlIndex = verify ? 3 : 2;
         if (args.size() > ttlIndex + 2) {
@@ -37,7 +42,9 @@ final class ServeStaleParser {
                 maxStaleness,
                 verify,
                 verify ? durationOrZero(args, 2) : Duration.ZERO,
-                ttlIndex < args.size() || rules == AnswerRules.COREDNS ? parseTtl(args, ttlIndex) : STRICT_TTL_SECONDS,
+                ttlIndex < args.size() || rules == AnswerRules.COREDNS
+                        ? parseTtl(args, ttlIndex)
+                        : STRICT_TTL_SECONDS,
                 parseRecheck(args, ttlIndex + 1),
                 false);
     }

@@ -1,6 +1,4 @@
-/**
- * The {@code cache} plugin, which caches the responses of later plugins in the chain.
- */
+/** The {@code cache} plugin, which caches the responses of later plugins in the chain. */
 @NullMarked
 package dev.portolan.dns.plugin.cache;
 

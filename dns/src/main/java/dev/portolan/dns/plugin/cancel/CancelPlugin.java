@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.cancel;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The {@code cancel} plugin. If the rest of the chain exceeds the timeout, interrupts it and answers SERVFAIL.
+ * The {@code cancel} plugin. If the rest of the chain exceeds the timeout, interrupts it and
+ * answers SERVFAIL.
  */
 final class CancelPlugin implements Plugin {
     private final Duration timeout;
@@ -31,7 +32,9 @@ final class CancelPlugin implements Plugin {
     public Reply serve(Request request, QueryHandler next) {
         // A platform thread is a listener thread. It runs only chains that never block, which need
         // no timeout.
-        return Thread.currentThread().isVirtual() ? serveWithTimeout(request, next) : next.handle(request);
+        return Thread.currentThread().isVirtual()
+                ? serveWithTimeout(request, next)
+                : next.handle(request);
     }
 
     Reply serveWithTimeout(Request request, QueryHandler next) {

@@ -1,17 +1,15 @@
 package dev.portolan.dns.plugin.cancel;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * Parses the Corefile directive {@code cancel [TIMEOUT]}.
- */
+/** Parses the Corefile directive {@code cancel [TIMEOUT]}. */
 public final class CancelSetup implements PluginSetup {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMillis(5001);
 

@@ -1,6 +1,4 @@
-/**
- * The {@code cancel} plugin, which sets a timeout on each query.
- */
+/** The {@code cancel} plugin, which sets a timeout on each query. */
 @NullMarked
 package dev.portolan.dns.plugin.cancel;
 

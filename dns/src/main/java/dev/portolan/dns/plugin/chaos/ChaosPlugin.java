@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.chaos;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The {@code chaos} plugin. Answers CH TXT queries for {@code version.bind}, {@code id.server} and related names (RFC 4892).
+ * The {@code chaos} plugin. Answers CH TXT queries for {@code version.bind}, {@code id.server} and
+ * related names (RFC 4892).
  */
 final class ChaosPlugin implements Plugin {
     private static final int MAX_TXT_LENGTH = 255;
@@ -43,7 +44,8 @@ final class ChaosPlugin implements Plugin {
 
     private static List<ResourceRecord> txtRecords(List<String> texts) {
         return texts.stream()
-                .map(text -> text.length() > MAX_TXT_LENGTH ? text.substring(0, MAX_TXT_LENGTH) : text)
+                .map(text ->
+                        text.length() > MAX_TXT_LENGTH ? text.substring(0, MAX_TXT_LENGTH) : text)
                 .map(text -> ResourceRecord.of(new TXTRecord(Name.root, DClass.CH, 0, text)))
                 .toList();
     }

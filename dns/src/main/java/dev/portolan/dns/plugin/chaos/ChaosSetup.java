@@ -9,9 +9,7 @@ import dev.portolan.dns.plugin.SetupInput;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Parses the Corefile directive {@code chaos [VERSION [AUTHORS...]]}.
- */
+/** Parses the Corefile directive {@code chaos [VERSION [AUTHORS...]]}. */
 public final class ChaosSetup implements PluginSetup {
     private static final String DEFAULT_VERSION = "Portolan";
     private static final List<String> DEFAULT_AUTHORS = List.of("The Portolan authors");

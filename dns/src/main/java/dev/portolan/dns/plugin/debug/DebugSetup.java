@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 import java.util.Optional;
 
 /**
- * Sets up the {@code debug} directive, which keeps the DNS server's log level at DEBUG while its Corefile is active.
+ * Sets up the {@code debug} directive, which keeps the DNS server's log level at DEBUG while its
+ * Corefile is active.
  */
 public final class DebugSetup implements PluginSetup {
     private static final String DNS_LOGGER_NAME = "dev.portolan.dns";

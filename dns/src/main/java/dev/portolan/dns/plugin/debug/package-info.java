@@ -1,6 +1,4 @@
-/**
- * The {@code debug} plugin, which enables debug logging for the DNS server.
- */
+/** The {@code debug} plugin, which enables debug logging for the DNS server. */
 @NullMarked
 package dev.portolan.dns.plugin.debug;
 

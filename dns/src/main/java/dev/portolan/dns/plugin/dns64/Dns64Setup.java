@@ -1,17 +1,18 @@
 package dev.portolan.dns.plugin.dns64;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.RequestCounter;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code dns64 [PREFIX] { prefix PREFIX; translate_all; allow_ipv4 }}.
+ * Parses the Corefile directive {@code dns64 [PREFIX] { prefix PREFIX; translate_all; allow_ipv4
+ * }}.
  */
 public final class Dns64Setup implements PluginSetup {
     @Override

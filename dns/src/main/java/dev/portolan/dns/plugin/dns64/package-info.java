@@ -1,6 +1,4 @@
-/**
- * The {@code dns64} plugin, which synthesizes AAAA records for clients behind NAT64.
- */
+/** The {@code dns64} plugin, which synthesizes AAAA records for clients behind NAT64. */
 @NullMarked
 package dev.portolan.dns.plugin.dns64;
 

@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Builds NSEC records for compact denial of existence (RFC 9824, formerly <i>black lies</i>), which needs no knowledge of the rest of the zone. The record claims that the name exists without the queried type, and its next name is the name's immediate successor.
+ * Builds NSEC records for compact denial of existence (RFC 9824, formerly <i>black lies</i>), which
+ * needs no knowledge of the rest of the zone. The record claims that the name exists without the
+ * queried type, and its next name is the name's immediate successor.
  */
 final class CompactDenial {
     private static final int[] NON_APEX_TYPES = {
@@ -54,32 +56,30 @@ final class CompactDenial {
     private static final int[] DELEGATION_TYPES = {Type.NS, Type.RRSIG, Type.NSEC};
 
     /**
- * The pseudo-type that marks a nonexistent name (RFC 9824 §3.1). dnsjava has no constant for it.
- */
+     * The pseudo-type that marks a nonexistent name (RFC 9824 §3.1). dnsjava has no constant for
+     * it.
+     */
     private static final int NXNAME = 128;
 
     private static final int[] NXDOMAIN_TYPES = {Type.RRSIG, Type.NSEC, NXNAME};
 
     private CompactDenial() {}
 
-    /**
- * Returns an NSEC record that lists all common types except {@code type}.
- */
+    /** Returns an NSEC record that lists all common types except {@code type}. */
     static ResourceRecord forNoData(DomainName name, int type, DomainName zone, long ttl) {
         int[] commonTypes = name.equals(zone) ? APEX_TYPES : NON_APEX_TYPES;
-        return nsec(name, ttl, Arrays.stream(commonTypes).filter(candidate -> candidate != type).toArray());
+        return nsec(
+                name,
+                ttl,
+                Arrays.stream(commonTypes).filter(candidate -> candidate != type).toArray());
     }
 
-    /**
- * Returns an NSEC record with the NXNAME type, from which a resolver can infer NXDOMAIN.
- */
+    /** Returns an NSEC record with the NXNAME type, from which a resolver can infer NXDOMAIN. */
     static ResourceRecord forNxDomain(DomainName name, long ttl) {
         return nsec(name, ttl, NXDOMAIN_TYPES);
     }
 
-    /**
- * Returns an NSEC record that proves that a delegation has no DS record.
- */
+    /** Returns an NSEC record that proves that a delegation has no DS record. */
     static ResourceRecord forInsecureDelegation(DomainName name, long ttl) {
         return nsec(name, ttl, DELEGATION_TYPES);
     }

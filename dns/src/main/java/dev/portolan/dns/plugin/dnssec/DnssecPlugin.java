@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.dnssec;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -23,7 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * The {@code dnssec} plugin. Serves the DNSKEY records of its zones, and signs the responses of later plugins if the query sets the DO flag.
+ * The {@code dnssec} plugin. Serves the DNSKEY records of its zones, and signs the responses of
+ * later plugins if the query sets the DO flag.
  */
 final class DnssecPlugin implements Plugin {
     private final List<DomainName> zones;
@@ -32,7 +33,8 @@ final class DnssecPlugin implements Plugin {
     private final MeterRegistry registry;
     private final Map<String, SignatureCacheMetrics> metricsByServer = new ConcurrentHashMap<>();
 
-    DnssecPlugin(List<DomainName> zones, RrsetSigner signer, AnswerRules rules, MeterRegistry registry) {
+    DnssecPlugin(
+            List<DomainName> zones, RrsetSigner signer, AnswerRules rules, MeterRegistry registry) {
         this.zones = List.copyOf(zones);
         this.signer = signer;
         this.rules = rules;
@@ -51,18 +53,18 @@ final class DnssecPlugin implements Plugin {
         if (zone.isEmpty()) {
             return next.handle(request);
         }
-        SignatureCacheMetrics metrics = metricsByServer.computeIfAbsent(request.server(), this::registerMetrics);
+        SignatureCacheMetrics metrics =
+                metricsByServer.computeIfAbsent(request.server(), this::registerMetrics);
         if (query.type() == RecordType.DNSKEY && query.name().equals(zone.get())) {
             List<ResourceRecord> keys = signer.dnskeyRecords(query.name());
-            return Reply.answer(name(), query.dnssecOk() ? signRecords(keys, metrics) : keys, List.of());
+            return Reply.answer(
+                    name(), query.dnssecOk() ? signRecords(keys, metrics) : keys, List.of());
         }
         Reply reply = next.handle(request);
         return query.dnssecOk() ? signResponse(request, reply, next, metrics) : reply;
     }
 
-    /**
- * Returns the most specific signed zone that contains the name.
- */
+    /** Returns the most specific signed zone that contains the name. */
     private Optional<DomainName> zoneOf(DomainName name) {
         Optional<DomainName> longest = Optional.empty();
         for (DomainName zone : zones) {
@@ -74,7 +76,8 @@ final class DnssecPlugin implements Plugin {
         return longest;
     }
 
-    private Reply signResponse(Request request, Reply reply, QueryHandler next, SignatureCacheMetrics metrics) {
+    private Reply signResponse(
+            Request request, Reply reply, QueryHandler next, SignatureCacheMetrics metrics) {
         Query query = request.query();
         List<ResourceRecord> authority = reply.authority();
         if (reply.code() != ResponseCode.NOERROR && reply.code() != ResponseCode.NXDOMAIN) {
@@ -83,18 +86,23 @@ final class DnssecPlugin implements Plugin {
         if (!authority.isEmpty() && authority.getFirst().type() == RecordType.SOA) {
             // Records beside the SOA mean that the response already carries a proof of denial.
             return authority.size() == 1
-                    ? signDenial(request, reply, finalCnameTarget(query.name(), reply.answers()), next, metrics)
+                    ? signDenial(
+                            request,
+                            reply,
+                            finalCnameTarget(query.name(), reply.answers()),
+                            next,
+                            metrics)
                     : reply;
         }
         return reply.withSections(
                 signRecords(reply.answers(), metrics),
-                isReferral(reply) ? signReferral(authority, metrics) : signRecords(authority, metrics),
+                isReferral(reply)
+                        ? signReferral(authority, metrics)
+                        : signRecords(authority, metrics),
                 signRecords(reply.additional(), metrics));
     }
 
-    /**
- * Returns the name at the end of the CNAME chain that begins at {@code start}.
- */
+    /** Returns the name at the end of the CNAME chain that begins at {@code start}. */
     private static DomainName finalCnameTarget(DomainName start, List<ResourceRecord> answers) {
         DomainName name = start;
         for (ResourceRecord record : answers) {
@@ -106,16 +114,24 @@ final class DnssecPlugin implements Plugin {
     }
 
     /**
- * Adds a signed NSEC record to a negative response. NXDOMAIN becomes NOERROR, as compact denial requires.
- * @param deniedName the name that lacks the queried type
- */
+     * Adds a signed NSEC record to a negative response. NXDOMAIN becomes NOERROR, as compact denial
+     * requires.
+     *
+     * @param deniedName the name that lacks the queried type
+     */
     private Reply signDenial(
-            Request request, Reply reply, DomainName deniedName, QueryHandler next, SignatureCacheMetrics metrics) {
+            Request request,
+            Reply reply,
+            DomainName deniedName,
+            QueryHandler next,
+            SignatureCacheMetrics metrics) {
         int type = request.query().type();
         ResourceRecord soa = reply.authority().getFirst();
         DomainName zone = zoneOf(deniedName).orElse(soa.owner());
         boolean atZoneCut =
-                type == RecordType.DS && !deniedName.equals(zone) && isZoneCut(request, deniedName, next);
+                type == RecordType.DS
+                        && !deniedName.equals(zone)
+                        && isZoneCut(request, deniedName, next);
         ResourceRecord denial;
         if (atZoneCut) {
             denial = CompactDenial.forInsecureDelegation(deniedName, soa.ttl());
@@ -131,9 +147,7 @@ final class DnssecPlugin implements Plugin {
                         reply.additional());
     }
 
-    /**
- * Sends an NS query to the next plugin to find out whether the name is a delegation point.
- */
+    /** Sends an NS query to the next plugin to find out whether the name is a delegation point. */
     private static boolean isZoneCut(Request request, DomainName name, QueryHandler next) {
         return isReferral(
                 next.handle(request.withQuery(request.query().withQuestion(name, RecordType.NS))));
@@ -146,9 +160,11 @@ final class DnssecPlugin implements Plugin {
     }
 
     /**
- * Signs a referral's DS records, or a proof that there are none. The NS records belong to the child zone and stay unsigned.
- */
-    private List<ResourceRecord> signReferral(List<ResourceRecord> authority, SignatureCacheMetrics metrics) {
+     * Signs a referral's DS records, or a proof that there are none. The NS records belong to the
+     * child zone and stay unsigned.
+     */
+    private List<ResourceRecord> signReferral(
+            List<ResourceRecord> authority, SignatureCacheMetrics metrics) {
         List<ResourceRecord> dsRecords =
                 authority.stream().filter(record -> record.type() == RecordType.DS).toList();
         ResourceRecord first = authority.getFirst();
@@ -163,9 +179,11 @@ final class DnssecPlugin implements Plugin {
     }
 
     /**
- * Returns the records with each RRset followed by its signatures. RRsets that are already signed or are outside the zones stay unchanged.
- */
-    private List<ResourceRecord> signRecords(List<ResourceRecord> records, SignatureCacheMetrics metrics) {
+     * Returns the records with each RRset followed by its signatures. RRsets that are already
+     * signed or are outside the zones stay unchanged.
+     */
+    private List<ResourceRecord> signRecords(
+            List<ResourceRecord> records, SignatureCacheMetrics metrics) {
         List<ResourceRecord> signed = new ArrayList<>(records.size() * 2);
         for (List<ResourceRecord> rrset : RrsetGrouping.group(records)) {
             signed.addAll(rrset);

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.dnssec;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.util.ArrayList;
@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code dnssec [ZONES...] { key file KEY...; cache_capacity CAPACITY }} and loads its keys.
+ * Parses the Corefile directive {@code dnssec [ZONES...] { key file KEY...; cache_capacity CAPACITY
+ * }} and loads its keys.
  */
 public final class DnssecSetup implements PluginSetup {
     private static final int DEFAULT_CACHE_CAPACITY = 10_000;
@@ -34,7 +35,9 @@ public final class DnssecSetup implements PluginSetup {
                 case "key" -> keys.addAll(loadKeys(line, zones, input));
                 case "cache_capacity" -> {
                     line.singleArg();
-                    capacity = DirectiveArguments.integer(line.args().getFirst(), 0, Integer.MAX_VALUE);
+                    capacity =
+                            DirectiveArguments.integer(
+                                    line.args().getFirst(), 0, Integer.MAX_VALUE);
                 }
                 default -> throw directive.unknownProperty(line);
             }
@@ -47,7 +50,8 @@ public final class DnssecSetup implements PluginSetup {
                 new DnssecPlugin(zones, signer, input.rules(), input.services().registry()));
     }
 
-    private static List<SigningKey> loadKeys(Directive line, List<DomainName> zones, SetupInput input) {
+    private static List<SigningKey> loadKeys(
+            Directive line, List<DomainName> zones, SetupInput input) {
         List<CorefileToken> args = line.args();
         if (args.size() < 2) {
             throw line.wrongArguments();
@@ -57,10 +61,13 @@ public final class DnssecSetup implements PluginSetup {
                     args.getFirst(),
                     "unsupported key source " + args.getFirst().text() + "; use \"key file\"");
         }
-        return args.subList(1, args.size()).stream().map(token -> loadKey(token, zones, input)).toList();
+        return args.subList(1, args.size()).stream()
+                .map(token -> loadKey(token, zones, input))
+                .toList();
     }
 
-    private static SigningKey loadKey(CorefileToken token, List<DomainName> zones, SetupInput input) {
+    private static SigningKey loadKey(
+            CorefileToken token, List<DomainName> zones, SetupInput input) {
         String baseName = token.text().replaceFirst("\\.(key|private)$", "");
         SigningKey key;
         try {

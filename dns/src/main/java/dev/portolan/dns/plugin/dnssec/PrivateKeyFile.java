@@ -19,7 +19,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A parser for BIND's {@code .private} key files, which consist of {@code NAME: VALUE} lines with numbers in Base64.
+ * A parser for BIND's {@code .private} key files, which consist of {@code NAME: VALUE} lines with
+ * numbers in Base64.
  */
 final class PrivateKeyFile {
     private final Path file;
@@ -39,10 +40,11 @@ final class PrivateKeyFile {
     }
 
     /**
- * Parses the text of a key file.
- * @param file the path, for error messages
- * @throws IllegalArgumentException if the key is malformed or its algorithm is unsupported
- */
+     * Parses the text of a key file.
+     *
+     * @param file the path, for error messages
+     * @throws IllegalArgumentException if the key is malformed or its algorithm is unsupported
+     */
     static PrivateKey read(Path file, String text) {
         return new PrivateKeyFile(file, text).toPrivateKey();
     }

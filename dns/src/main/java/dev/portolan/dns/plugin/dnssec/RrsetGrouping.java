@@ -7,15 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Groups records into RRsets, the unit that DNSSEC signs.
- */
+/** Groups records into RRsets, the unit that DNSSEC signs. */
 final class RrsetGrouping {
     private RrsetGrouping() {}
 
-    /**
- * Groups records by owner and type, in order of first appearance.
- */
+    /** Groups records by owner and type, in order of first appearance. */
     static List<List<ResourceRecord>> group(List<ResourceRecord> records) {
         List<List<ResourceRecord>> rrsets = new ArrayList<>(records.size());
         for (ResourceRecord record : records) {
@@ -41,8 +37,9 @@ final class RrsetGrouping {
     }
 
     /**
- * Returns true if {@code records} has an RRSIG that covers {@code first}, or {@code first} is itself an RRSIG.
- */
+     * Returns true if {@code records} has an RRSIG that covers {@code first}, or {@code first} is
+     * itself an RRSIG.
+     */
     static boolean isSigned(List<ResourceRecord> records, ResourceRecord first) {
         if (first.type() == RecordType.RRSIG) {
             return true;

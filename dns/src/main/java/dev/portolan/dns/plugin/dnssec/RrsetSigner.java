@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Signs RRsets and caches the signatures. If there are both key-signing keys (KSKs) and zone-signing keys (ZSKs), the KSKs sign the DNSKEY RRset and the ZSKs sign the rest. Otherwise every key signs every RRset.
+ * Signs RRsets and caches the signatures. If there are both key-signing keys (KSKs) and
+ * zone-signing keys (ZSKs), the KSKs sign the DNSKEY RRset and the ZSKs sign the rest. Otherwise
+ * every key signs every RRset.
  */
 final class RrsetSigner {
-    /**
- * An allowance for validators with slow clocks or wrong daylight saving time.
- */
+    /** An allowance for validators with slow clocks or wrong daylight saving time. */
     private static final Duration INCEPTION_BACKDATING = Duration.ofHours(3);
 
     private static final Duration VALIDITY = Duration.ofDays(8);
@@ -52,25 +52,26 @@ final class RrsetSigner {
         return cache;
     }
 
-    /**
- * Returns the DNSKEY RRset to publish at a zone's apex.
- */
+    /** Returns the DNSKEY RRset to publish at a zone's apex. */
     List<ResourceRecord> dnskeyRecords(DomainName zone) {
-        return keys.stream().map(key -> ResourceRecord.of(key.dnskeyFor(toDnsjavaName(zone)))).toList();
+        return keys.stream()
+                .map(key -> ResourceRecord.of(key.dnskeyFor(toDnsjavaName(zone))))
+                .toList();
     }
 
     /**
- * Returns the cached signatures of an RRset, with the owner name in the RRset's letter case.
- */
+     * Returns the cached signatures of an RRset, with the owner name in the RRset's letter case.
+     */
     Optional<List<ResourceRecord>> cachedSignatures(List<ResourceRecord> rrset, DomainName zone) {
         return cache.get(cacheKey(rrset, zone), clock.instant())
                 .map(found -> withOwner(rrset.getFirst().owner(), found));
     }
 
     /**
- * Signs an RRset and caches the signatures.
- * @throws IllegalStateException if signing fails
- */
+     * Signs an RRset and caches the signatures.
+     *
+     * @throws IllegalStateException if signing fails
+     */
     List<ResourceRecord> sign(List<ResourceRecord> rrset, DomainName zone) {
         Instant now = clock.instant();
         var records = new RRset();
@@ -82,7 +83,11 @@ final class RrsetSigner {
             for (SigningKey key : signingKeys) {
                 signatures.add(
                         ResourceRecord.of(
-                                key.sign(records, toDnsjavaName(zone), now.minus(INCEPTION_BACKDATING), now.plus(VALIDITY))));
+                                key.sign(
+                                        records,
+                                        toDnsjavaName(zone),
+                                        now.minus(INCEPTION_BACKDATING),
+                                        now.plus(VALIDITY))));
             }
         } catch (DNSSEC.DNSSECException e) {
             throw new IllegalStateException("cannot sign " + rrset, e);
@@ -91,13 +96,12 @@ final class RrsetSigner {
         return signatures;
     }
 
-    private static List<ResourceRecord> withOwner(DomainName owner, List<ResourceRecord> signatures) {
+    private static List<ResourceRecord> withOwner(
+            DomainName owner, List<ResourceRecord> signatures) {
         return signatures.stream().map(signature -> signature.withOwner(owner)).toList();
     }
 
-    /**
- * Serializes an RRset to a key that is independent of record order.
- */
+    /** Serializes an RRset to a key that is independent of record order. */
     private static ByteBuffer cacheKey(List<ResourceRecord> rrset, DomainName zone) {
         ResourceRecord first = rrset.getFirst();
         String owner = first.owner().lowerCase() + " " + zone.lowerCase();

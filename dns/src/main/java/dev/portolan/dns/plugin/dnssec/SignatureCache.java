@@ -14,7 +14,8 @@ import java.util.Optional;
  */
 final class SignatureCache {
     private final int capacity;
-    private final Map<ByteBuffer, CachedSignatures> signatures = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<ByteBuffer, CachedSignatures> signatures =
+            new LinkedHashMap<>(16, 0.75f, true);
 
     private record CachedSignatures(List<ResourceRecord> records, Instant renewAt) {}
 
@@ -31,9 +32,10 @@ final class SignatureCache {
     }
 
     /**
- * Caches the signatures of an RRset.
- * @param renewAt the time from which lookups miss, so that the RRset is signed again
- */
+     * Caches the signatures of an RRset.
+     *
+     * @param renewAt the time from which lookups miss, so that the RRset is signed again
+     */
     void put(ByteBuffer key, List<ResourceRecord> records, Instant renewAt) {
         synchronized (signatures) {
             signatures.put(key, new CachedSignatures(List.copyOf(records), renewAt));

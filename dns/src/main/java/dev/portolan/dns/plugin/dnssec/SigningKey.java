@@ -15,21 +15,21 @@ import java.security.PrivateKey;
 import java.time.Instant;
 
 /**
- * A DNSSEC key pair, read from the two files that {@code dnssec-keygen} writes. The key's owner name may differ from the zones that it signs.
+ * A DNSSEC key pair, read from the two files that {@code dnssec-keygen} writes. The key's owner
+ * name may differ from the zones that it signs.
  */
 public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
     private static final long TTL_SECONDS = 3600;
 
-    /**
- * The Secure Entry Point flag (RFC 4034 §2.1.1), which marks a key-signing key.
- */
+    /** The Secure Entry Point flag (RFC 4034 §2.1.1), which marks a key-signing key. */
     private static final int SEP_FLAG = 1;
 
     /**
- * Reads a key pair and checks it with a test signature.
- * @param basePath the path of both files without {@code .key} or {@code .private}
- * @throws IllegalArgumentException if a file is missing or invalid, or the keys do not match
- */
+     * Reads a key pair and checks it with a test signature.
+     *
+     * @param basePath the path of both files without {@code .key} or {@code .private}
+     * @throws IllegalArgumentException if a file is missing or invalid, or the keys do not match
+     */
     public static SigningKey read(Path basePath) {
         Path publicFile = Path.of(basePath + ".key");
         Path privateFile = Path.of(basePath + ".private");
@@ -40,7 +40,9 @@ public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
                 if (record instanceof DNSKEYRecord key) {
                     return verifyKeyPair(
                             new SigningKey(
-                                    key, PrivateKeyFile.read(privateFile, Files.readString(privateFile))));
+                                    key,
+                                    PrivateKeyFile.read(
+                                            privateFile, Files.readString(privateFile))));
                 }
             }
         } catch (IOException e) {
@@ -58,7 +60,11 @@ public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
             return key;
         } catch (DNSSEC.DNSSECException e) {
             throw new IllegalArgumentException(
-                    "the private key for " + key.shared().getName() + " cannot sign or does not match the public key: " + e, e);
+                    "the private key for "
+                            + key.shared().getName()
+                            + " cannot sign or does not match the public key: "
+                            + e,
+                    e);
         }
     }
 
@@ -66,9 +72,7 @@ public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
         return (shared.getFlags() & SEP_FLAG) != 0;
     }
 
-    /**
- * Returns the DNSKEY record with the zone as its owner.
- */
+    /** Returns the DNSKEY record with the zone as its owner. */
     public DNSKEYRecord dnskeyFor(Name zone) {
         return new DNSKEYRecord(
                 zone,

@@ -1,6 +1,4 @@
-/**
- * The {@code dnssec} plugin, which signs responses on the fly.
- */
+/** The {@code dnssec} plugin, which signs responses on the fly. */
 @NullMarked
 package dev.portolan.dns.plugin.dnssec;
 

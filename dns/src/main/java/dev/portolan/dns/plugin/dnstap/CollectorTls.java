@@ -12,7 +12,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Creates TLS socket factories for dnstap collectors, either with the JVM's trust store or without verification.
+ * Creates TLS socket factories for dnstap collectors, either with the JVM's trust store or without
+ * verification.
  */
 final class CollectorTls {
     private CollectorTls() {}
@@ -20,16 +21,17 @@ final class CollectorTls {
     static SSLSocketFactory socketFactory(boolean verifyCertificate) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, verifyCertificate ? null : new TrustManager[] {new TrustAllCertificates()}, null);
+            context.init(
+                    null,
+                    verifyCertificate ? null : new TrustManager[] {new TrustAllCertificates()},
+                    null);
             return context.getSocketFactory();
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
     }
 
-    /**
- * The trust manager for the {@code skipverify} option.
- */
+    /** The trust manager for the {@code skipverify} option. */
     private static final class TrustAllCertificates extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}

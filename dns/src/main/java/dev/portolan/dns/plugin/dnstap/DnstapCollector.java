@@ -16,23 +16,15 @@ import java.time.Duration;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/**
- * The address and transport of a process that receives dnstap messages.
- */
+/** The address and transport of a process that receives dnstap messages. */
 sealed interface DnstapCollector {
-    /**
- * Opens a connection, blocking until it is established or fails.
- */
+    /** Opens a connection, blocking until it is established or fails. */
     Connection connect(Duration timeout) throws IOException;
 
-    /**
- * An open connection. Another thread may close {@code socket} to abort blocked I/O.
- */
+    /** An open connection. Another thread may close {@code socket} to abort blocked I/O. */
     record Connection(InputStream input, OutputStream output, Closeable socket) {}
 
-    /**
- * A collector on a Unix domain socket.
- */
+    /** A collector on a Unix domain socket. */
     record UnixSocket(Path path) implements DnstapCollector {
         @Override
         public Connection connect(Duration timeout) throws IOException {
@@ -56,9 +48,10 @@ sealed interface DnstapCollector {
     }
 
     /**
- * A collector reached over TCP.
- * @param sendBufferBytes the size of the kernel's send buffer
- */
+     * A collector reached over TCP.
+     *
+     * @param sendBufferBytes the size of the kernel's send buffer
+     */
     record Tcp(String host, int port, int sendBufferBytes) implements DnstapCollector {
         @Override
         public Connection connect(Duration timeout) throws IOException {
@@ -85,9 +78,10 @@ sealed interface DnstapCollector {
     }
 
     /**
- * A collector reached over TLS.
- * @param verifyCertificate whether its certificate must be trusted and match the host name
- */
+     * A collector reached over TLS.
+     *
+     * @param verifyCertificate whether its certificate must be trusted and match the host name
+     */
     record Tls(Tcp tcp, boolean verifyCertificate) implements DnstapCollector {
         @Override
         public Connection connect(Duration timeout) throws IOException {

@@ -15,13 +15,13 @@ import java.time.Instant;
 import java.util.Arrays;
 
 /**
- * Encodes exchanges as dnstap protobuf messages. The embedded DNS messages are re-encoded here, so that serving threads need not retain their buffers. Not thread-safe.
+ * Encodes exchanges as dnstap protobuf messages. The embedded DNS messages are re-encoded here, so
+ * that serving threads need not retain their buffers. Not thread-safe.
+ *
  * @see <a href="https://github.com/dnstap/dnstap.pb/blob/master/dnstap.proto">dnstap.proto</a>
  */
 final class DnstapEncoder {
-    /**
- * Field numbers of the protobuf type {@code Dnstap}.
- */
+    /** Field numbers of the protobuf type {@code Dnstap}. */
     private static final int IDENTITY = 1;
 
     private static final int VERSION = 2;
@@ -30,9 +30,7 @@ final class DnstapEncoder {
     private static final int TYPE = 15;
     private static final int TYPE_MESSAGE = 1;
 
-    /**
- * Field numbers of the protobuf type {@code Message}.
- */
+    /** Field numbers of the protobuf type {@code Message}. */
     private static final int MESSAGE_TYPE = 1;
 
     private static final int SOCKET_FAMILY = 2;
@@ -60,9 +58,7 @@ final class DnstapEncoder {
         this.settings = settings;
     }
 
-    /**
- * A consumer of encoded dnstap messages.
- */
+    /** A consumer of encoded dnstap messages. */
     @FunctionalInterface
     interface Output {
         void write(byte[] message) throws IOException;
@@ -70,7 +66,8 @@ final class DnstapEncoder {
 
     void encode(DnstapEvent event, Output output) throws IOException {
         boolean isClient = event instanceof DnstapEvent.ClientExchange;
-        DnstapMessageType queryType = isClient ? DnstapMessageType.CLIENT_QUERY : DnstapMessageType.FORWARDER_QUERY;
+        DnstapMessageType queryType =
+                isClient ? DnstapMessageType.CLIENT_QUERY : DnstapMessageType.FORWARDER_QUERY;
         if (settings.types().contains(queryType)) {
             output.write(encodeEnvelope(event, encodeMessage(event, queryType, new byte[0])));
         }
@@ -82,9 +79,11 @@ final class DnstapEncoder {
     }
 
     /**
- * Writes the dnstap message for a response. With {@code full}, a zone transfer yields one per DNS message.
- */
-    private void encodeResponse(DnstapEvent event, Reply reply, DnstapMessageType type, Output output)
+     * Writes the dnstap message for a response. With {@code full}, a zone transfer yields one per
+     * DNS message.
+     */
+    private void encodeResponse(
+            DnstapEvent event, Reply reply, DnstapMessageType type, Output output)
             throws IOException {
         Query query = event.query();
         if (!settings.full()) {
@@ -107,7 +106,11 @@ final class DnstapEncoder {
             sentRecords += responseEncoder.answerCount();
             output.write(encodeEnvelope(event, encodeMessage(event, type, copyEncoded(length))));
             if (part.signer().isPresent()) {
-                part = part.with(part.signer().get().forNextMessage(responseEncoder.buffer(), length));
+                part =
+                        part.with(
+                                part.signer()
+                                        .get()
+                                        .forNextMessage(responseEncoder.buffer(), length));
             }
         }
     }
@@ -142,10 +145,12 @@ final class DnstapEncoder {
     }
 
     /**
- * Encodes the protobuf type {@code Message}.
- * @param response the DNS response in wire format, or an empty array to omit it
- */
-    private byte[] encodeMessage(DnstapEvent event, DnstapMessageType type, byte[] response) throws IOException {
+     * Encodes the protobuf type {@code Message}.
+     *
+     * @param response the DNS response in wire format, or an empty array to omit it
+     */
+    private byte[] encodeMessage(DnstapEvent event, DnstapMessageType type, byte[] response)
+            throws IOException {
         var bytes = new ByteArrayOutputStream(response.length + 128);
         var output = CodedOutputStream.newInstance(bytes);
         output.writeEnum(MESSAGE_TYPE, type.number());
@@ -169,9 +174,11 @@ final class DnstapEncoder {
     }
 
     /**
- * Writes the protocol, addresses and ports. An upstream appears both as the response address, as dnstap specifies, and as the query address, as in CoreDNS.
- */
-    private static void writeAddresses(CodedOutputStream output, DnstapEvent event) throws IOException {
+     * Writes the protocol, addresses and ports. An upstream appears both as the response address,
+     * as dnstap specifies, and as the query address, as in CoreDNS.
+     */
+    private static void writeAddresses(CodedOutputStream output, DnstapEvent event)
+            throws IOException {
         InetSocketAddress initiator;
         InetSocketAddress responder;
         int protocol;
@@ -210,7 +217,8 @@ final class DnstapEncoder {
         return client.request().transport() == DnsTransport.UDP ? UDP : TCP;
     }
 
-    private static void writeTime(CodedOutputStream output, Instant time, int secondsField, int nanosField)
+    private static void writeTime(
+            CodedOutputStream output, Instant time, int secondsField, int nanosField)
             throws IOException {
         output.writeUInt64(secondsField, time.getEpochSecond());
         output.writeFixed32(nanosField, time.getNano());

@@ -9,21 +9,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A finished DNS exchange queued for a collector. Becomes a dnstap query message and, if there was a response, a response message.
+ * A finished DNS exchange queued for a collector. Becomes a dnstap query message and, if there was
+ * a response, a response message.
  */
 sealed interface DnstapEvent {
     Request request();
 
-    /**
- * Returns the time at which the exchange completed or failed.
- */
+    /** Returns the time at which the exchange completed or failed. */
     Instant end();
 
     long durationNanos();
 
-    /**
- * Returns the value of the {@code extra} field for both messages.
- */
+    /** Returns the value of the {@code extra} field for both messages. */
     String extra();
 
     Optional<Reply> reply();
@@ -36,9 +33,7 @@ sealed interface DnstapEvent {
         return end().minusNanos(durationNanos());
     }
 
-    /**
- * An exchange between a client and this server.
- */
+    /** An exchange between a client and this server. */
     record ClientExchange(DnsExchange exchange, Instant end, String extra) implements DnstapEvent {
         @Override
         public Request request() {
@@ -56,9 +51,7 @@ sealed interface DnstapEvent {
         }
     }
 
-    /**
- * An exchange between this server and an upstream.
- */
+    /** An exchange between this server and an upstream. */
     record UpstreamExchange(
             Request request,
             UpstreamObserver.Peer upstream,

@@ -1,7 +1,9 @@
 package dev.portolan.dns.plugin.dnstap;
 
 /**
- * The dnstap message types, in the order of their protobuf numbers. This server emits only the client and forwarder types, but {@code message_types} accepts all.
+ * The dnstap message types, in the order of their protobuf numbers. This server emits only the
+ * client and forwarder types, but {@code message_types} accepts all.
+ *
  * @see <a href="https://github.com/dnstap/dnstap.pb/blob/master/dnstap.proto">dnstap.proto</a>
  */
 enum DnstapMessageType {

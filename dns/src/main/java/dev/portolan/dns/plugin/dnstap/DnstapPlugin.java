@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code dnstap} plugin. Reports a server block's exchanges with clients and upstreams to every configured collector.
+ * The {@code dnstap} plugin. Reports a server block's exchanges with clients and upstreams to every
+ * configured collector.
  */
 final class DnstapPlugin implements Plugin, UpstreamObserver {
     private final List<DnstapSink> sinks;
@@ -36,7 +37,8 @@ final class DnstapPlugin implements Plugin, UpstreamObserver {
     }
 
     @Override
-    public void onUpstreamExchange(Request request, Peer upstream, Optional<Reply> reply, long durationNanos) {
+    public void onUpstreamExchange(
+            Request request, Peer upstream, Optional<Reply> reply, long durationNanos) {
         for (DnstapSink sink : sinks) {
             sink.logUpstreamExchange(request, upstream, reply, durationNanos);
         }

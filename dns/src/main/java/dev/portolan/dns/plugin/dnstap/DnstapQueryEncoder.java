@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Re-encodes a parsed query in wire format: header, question and OPT record. A TSIG-signed query is returned as it was received.
+ * Re-encodes a parsed query in wire format: header, question and OPT record. A TSIG-signed query is
+ * returned as it was received.
  */
 final class DnstapQueryEncoder {
     private static final int HEADER_BYTES = 12;
@@ -25,7 +26,11 @@ final class DnstapQueryEncoder {
         }
         byte[] name = query.name().toWire();
         Optional<Query.Edns> edns = query.edns();
-        int length = HEADER_BYTES + name.length + QUESTION_FIXED_BYTES + edns.map(DnstapQueryEncoder::optRecordLength).orElse(0);
+        int length =
+                HEADER_BYTES
+                        + name.length
+                        + QUESTION_FIXED_BYTES
+                        + edns.map(DnstapQueryEncoder::optRecordLength).orElse(0);
         ByteBuffer message =
                 ByteBuffer.allocate(length)
                         .putShort((short) query.id())
@@ -45,7 +50,9 @@ final class DnstapQueryEncoder {
     }
 
     private static int optionsLength(Query.Edns edns) {
-        return edns.options().stream().mapToInt(option -> OPTION_HEADER_BYTES + option.data().length).sum();
+        return edns.options().stream()
+                .mapToInt(option -> OPTION_HEADER_BYTES + option.data().length)
+                .sum();
     }
 
     private static void writeOptRecord(ByteBuffer message, Query.Edns edns) {

@@ -16,16 +16,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A bounded queue of events for one dnstap collector, and the thread that sends them. Queries never wait for the collector: if the queue is full, events are dropped and counted. Thread-safe.
+ * A bounded queue of events for one dnstap collector, and the thread that sends them. Queries never
+ * wait for the collector: if the queue is full, events are dropped and counted. Thread-safe.
  */
 final class DnstapSender implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DnstapSender.class);
     private static final int MAX_BATCH_SIZE = 512;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    /**
- * The pause after a partial batch, which keeps each query from waking the thread.
- */
+    /** The pause after a partial batch, which keeps each query from waking the thread. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
     private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
@@ -40,9 +39,7 @@ final class DnstapSender implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closing;
 
-    /**
- * This field and the next two are confined to the sender thread.
- */
+    /** This field and the next two are confined to the sender thread. */
     private final List<DnstapEvent> batch = new ArrayList<>(MAX_BATCH_SIZE);
 
     private long lastDropLogNanos = System.nanoTime();
@@ -72,8 +69,8 @@ final class DnstapSender implements AutoCloseable {
     }
 
     /**
- * Waits up to {@link #DRAIN_TIMEOUT} for the queue to drain, then interrupts the sender thread.
- */
+     * Waits up to {@link #DRAIN_TIMEOUT} for the queue to drain, then interrupts the sender thread.
+     */
     @Override
     public void close() throws InterruptedException {
         closing = true;
@@ -101,8 +98,9 @@ final class DnstapSender implements AutoCloseable {
     }
 
     /**
- * Sends events over one connection until it fails, or until the sender is closed and the queue is empty.
- */
+     * Sends events over one connection until it fails, or until the sender is closed and the queue
+     * is empty.
+     */
     private void connectAndSend() throws InterruptedException {
         try {
             DnstapCollector.Connection connection = settings.collector().connect(CONNECT_TIMEOUT);
@@ -127,11 +125,13 @@ final class DnstapSender implements AutoCloseable {
     }
 
     /**
- * Performs the Frame Streams handshake. A watchdog thread closes the socket if the collector does not respond in time.
- */
-    private static FrameStreamWriter handshakeWithTimeout(DnstapCollector.Connection connection, Closeable socket)
-            throws IOException {
-        Thread watchdog = Thread.ofVirtual().name("dns-dnstap-limit").start(() -> closeAfterTimeout(socket));
+     * Performs the Frame Streams handshake. A watchdog thread closes the socket if the collector
+     * does not respond in time.
+     */
+    private static FrameStreamWriter handshakeWithTimeout(
+            DnstapCollector.Connection connection, Closeable socket) throws IOException {
+        Thread watchdog =
+                Thread.ofVirtual().name("dns-dnstap-limit").start(() -> closeAfterTimeout(socket));
         try {
             return FrameStreamWriter.handshake(connection.input(), connection.output());
         } finally {
@@ -179,7 +179,8 @@ final class DnstapSender implements AutoCloseable {
     }
 
     private void logDrops() {
-        if (dropped.get() > 0 && System.nanoTime() - lastDropLogNanos > DROP_LOG_INTERVAL.toNanos()) {
+        if (dropped.get() > 0
+                && System.nanoTime() - lastDropLogNanos > DROP_LOG_INTERVAL.toNanos()) {
             lastDropLogNanos = System.nanoTime();
             log.warn(
                     "event=dns.dnstap.dropped to={} exchanges={}",

@@ -7,6 +7,7 @@ import java.util.Set;
 
 /**
  * The options of one {@code dnstap} directive.
+ *
  * @param full whether to include the DNS messages in wire format
  * @param queueCapacity the maximum number of exchanges waiting to be sent
  * @param identity this server's name in dnstap messages

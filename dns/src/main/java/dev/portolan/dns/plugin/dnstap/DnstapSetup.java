@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.dnstap;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.LocalHostName;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.log.QueryLogFormat;
 
 import java.nio.file.Path;
@@ -20,7 +20,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the Corefile directive {@code dnstap SOCKET [full [BUFFER [QUEUE]]] { identity NAME; version VERSION; extra FORMAT; message_types TYPES...; skipverify }}, which appears once per collector.
+ * Parses the Corefile directive {@code dnstap SOCKET [full [BUFFER [QUEUE]]] { identity NAME;
+ * version VERSION; extra FORMAT; message_types TYPES...; skipverify }}, which appears once per
+ * collector.
  */
 public final class DnstapSetup implements PluginSetup {
     private static final Pattern COLLECTOR_URL =
@@ -55,7 +57,8 @@ public final class DnstapSetup implements PluginSetup {
         if (full && !args.get(1).text().equals("full")) {
             throw DirectiveArguments.error(args.get(1), "expected 'full' after the socket");
         }
-        int bufferMebibytes = args.size() > 2 ? DirectiveArguments.integer(args.get(2), 1, 1024) : 1;
+        int bufferMebibytes =
+                args.size() > 2 ? DirectiveArguments.integer(args.get(2), 1, 1024) : 1;
         int queueUnits = args.size() > 3 ? DirectiveArguments.integer(args.get(3), 1, 4096) : 1;
         String identity = LocalHostName.get();
         String version = "Portolan";
@@ -82,7 +85,8 @@ public final class DnstapSetup implements PluginSetup {
                 types);
     }
 
-    private static DnstapCollector parseCollector(CorefileToken token, int bufferBytes, boolean verifyCertificate) {
+    private static DnstapCollector parseCollector(
+            CorefileToken token, int bufferBytes, boolean verifyCertificate) {
         String text = token.text();
         if (!text.startsWith("tcp://") && !text.startsWith("tls://")) {
             String path = text.startsWith("unix://") ? text.substring(7) : text;
@@ -97,11 +101,15 @@ public final class DnstapSetup implements PluginSetup {
         }
         String host = url.group(2) == null ? url.group(3) : url.group(2);
         var address = new DnstapCollector.Tcp(host, Integer.parseInt(url.group(4)), bufferBytes);
-        return url.group(1).equals("tcp") ? address : new DnstapCollector.Tls(address, verifyCertificate);
+        return url.group(1).equals("tcp")
+                ? address
+                : new DnstapCollector.Tls(address, verifyCertificate);
     }
 
     private static String invalidSocketMessage(String text) {
-        return "invalid socket address \"" + text + "\"; use a path such as /run/dnstap.sock, tcp://HOST:PORT or tls://HOST:PORT";
+        return "invalid socket address \""
+                + text
+                + "\"; use a path such as /run/dnstap.sock, tcp://HOST:PORT or tls://HOST:PORT";
     }
 
     private static Set<DnstapMessageType> parseTypes(Directive line) {
@@ -117,7 +125,10 @@ public final class DnstapSetup implements PluginSetup {
                             .orElseThrow(() ->
                                     DirectiveArguments.error(
                                             token,
-                                            "unknown message type " + token.text() + "; use CLIENT_QUERY, CLIENT_RESPONSE, FORWARDER_QUERY or FORWARDER_RESPONSE")));
+                                            "unknown message type "
+                                                    + token.text()
+                                                    + "; use CLIENT_QUERY, CLIENT_RESPONSE,"
+                                                    + " FORWARDER_QUERY or FORWARDER_RESPONSE")));
         }
         return types;
     }

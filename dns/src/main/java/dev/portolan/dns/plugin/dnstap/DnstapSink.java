@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.dnstap;
 
 import dev.portolan.dns.plugin.DnsExchange;
-import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.Reply;
 
 import io.micrometer.core.instrument.Counter;
@@ -11,7 +11,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * The sink for one collector. Filters exchanges by message type, timestamps them and queues them for sending. Thread-safe.
+ * The sink for one collector. Filters exchanges by message type, timestamps them and queues them
+ * for sending. Thread-safe.
  */
 final class DnstapSink {
     private static final Reply NO_RESPONSE = Reply.drop("");
@@ -29,7 +30,9 @@ final class DnstapSink {
                 new DnstapSender(
                         settings,
                         Counter.builder("portolan_dns_dnstap_dropped")
-                                .description("DNS exchanges dropped instead of being sent to a dnstap collector.")
+                                .description(
+                                        "DNS exchanges dropped instead of being sent to a dnstap"
+                                                + " collector.")
                                 .tag("to", settings.collector().toString())
                                 .register(services.registry()));
         this.logsClients =
@@ -46,16 +49,28 @@ final class DnstapSink {
 
     void logClientExchange(DnsExchange exchange) {
         if (logsClients) {
-            sender.offer(new DnstapEvent.ClientExchange(exchange, clock.instant(), formatExtra(exchange)));
+            sender.offer(
+                    new DnstapEvent.ClientExchange(
+                            exchange, clock.instant(), formatExtra(exchange)));
         }
     }
 
-    void logUpstreamExchange(Request request, UpstreamObserver.Peer upstream, Optional<Reply> reply, long durationNanos) {
+    void logUpstreamExchange(
+            Request request,
+            UpstreamObserver.Peer upstream,
+            Optional<Reply> reply,
+            long durationNanos) {
         if (logsForwarders) {
             String extra =
                     settings.extra().isEmpty()
                             ? ""
-                            : formatExtra(new DnsExchange(request, reply.orElse(NO_RESPONSE), 0, 0, durationNanos));
+                            : formatExtra(
+                                    new DnsExchange(
+                                            request,
+                                            reply.orElse(NO_RESPONSE),
+                                            0,
+                                            0,
+                                            durationNanos));
             sender.offer(
                     new DnstapEvent.UpstreamExchange(
                             request, upstream, reply, clock.instant(), durationNanos, extra));
@@ -63,8 +78,9 @@ final class DnstapSink {
     }
 
     /**
- * Expands the {@code extra} format before queuing, because a request's metadata is confined to the thread that serves it.
- */
+     * Expands the {@code extra} format before queuing, because a request's metadata is confined to
+     * the thread that serves it.
+     */
     private String formatExtra(DnsExchange exchange) {
         return settings.extra().map(format -> format.format(exchange)).orElse("");
     }

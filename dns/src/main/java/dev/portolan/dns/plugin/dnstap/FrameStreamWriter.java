@@ -11,7 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The sender side of Frame Streams, the transport of dnstap: a handshake followed by length-prefixed frames. Blocking and not thread-safe.
+ * The sender side of Frame Streams, the transport of dnstap: a handshake followed by
+ * length-prefixed frames. Blocking and not thread-safe.
+ *
  * @see <a href="https://farsightsec.github.io/fstrm/">Frame Streams</a>
  */
 final class FrameStreamWriter {
@@ -19,9 +21,7 @@ final class FrameStreamWriter {
             "protobuf:dnstap.Dnstap".getBytes(StandardCharsets.US_ASCII);
     private static final int BUFFER_BYTES = 64 << 10;
 
-    /**
- * A frame length of zero announces a control frame.
- */
+    /** A frame length of zero announces a control frame. */
     private static final int ESCAPE = 0;
 
     private static final int ACCEPT = 1;
@@ -42,9 +42,10 @@ final class FrameStreamWriter {
     }
 
     /**
- * Performs the READY, ACCEPT, START handshake.
- * @throws IOException if I/O fails or the collector does not accept dnstap
- */
+     * Performs the READY, ACCEPT, START handshake.
+     *
+     * @throws IOException if I/O fails or the collector does not accept dnstap
+     */
     static FrameStreamWriter handshake(InputStream input, OutputStream output) throws IOException {
         var stream = new FrameStreamWriter(input, output);
         stream.writeControlFrame(READY, true);
@@ -53,9 +54,7 @@ final class FrameStreamWriter {
         return stream;
     }
 
-    /**
- * Buffers a data frame. Call {@link #flush} to ensure that it is sent.
- */
+    /** Buffers a data frame. Call {@link #flush} to ensure that it is sent. */
     void write(byte[] frame) throws IOException {
         output.writeInt(frame.length);
         output.write(frame);
@@ -65,9 +64,7 @@ final class FrameStreamWriter {
         output.flush();
     }
 
-    /**
- * Sends STOP and waits for FINISH.
- */
+    /** Sends STOP and waits for FINISH. */
     void finish() throws IOException {
         writeControlFrame(STOP, false);
         expectControlFrame(FINISH);
@@ -93,17 +90,17 @@ final class FrameStreamWriter {
         }
         byte[] frame = input.readNBytes(length);
         if (frame.length < length || frame[3] != type) {
-            throw new IOException("the collector sent an incomplete or unexpected Frame Streams control frame");
+            throw new IOException(
+                    "the collector sent an incomplete or unexpected Frame Streams control frame");
         }
         if (type == ACCEPT && !acceptsDnstap(frame)) {
             throw new IOException(
-                    "the collector does not accept the content type " + new String(DNSTAP_CONTENT_TYPE, StandardCharsets.US_ASCII));
+                    "the collector does not accept the content type "
+                            + new String(DNSTAP_CONTENT_TYPE, StandardCharsets.US_ASCII));
         }
     }
 
-    /**
- * Returns true if an ACCEPT frame lists the dnstap content type, or lists no type at all.
- */
+    /** Returns true if an ACCEPT frame lists the dnstap content type, or lists no type at all. */
     private static boolean acceptsDnstap(byte[] accept) {
         ByteBuffer fields = ByteBuffer.wrap(accept, 4, accept.length - 4);
         boolean acceptsAnyType = true;

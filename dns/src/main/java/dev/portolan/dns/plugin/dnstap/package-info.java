@@ -1,6 +1,4 @@
-/**
- * The {@code dnstap} plugin, which logs queries and responses to a collector in dnstap format.
- */
+/** The {@code dnstap} plugin, which logs queries and responses to a collector in dnstap format. */
 @NullMarked
 package dev.portolan.dns.plugin.dnstap;
 

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.erratic;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.HeaderFlags;
@@ -17,12 +17,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The {@code erratic} plugin. Answers every name with a fixed address, and drops, delays or truncates some responses.
+ * The {@code erratic} plugin. Answers every name with a fixed address, and drops, delays or
+ * truncates some responses.
  */
 final class ErraticPlugin implements Plugin {
-    /**
- * Addresses from the ranges reserved for documentation (RFC 5737, RFC 3849).
- */
+    /** Addresses from the ranges reserved for documentation (RFC 5737, RFC 3849). */
     private static final byte[] IPV4 = {(byte) 192, 0, 2, 53};
 
     private static final byte[] IPV6 = {
@@ -34,9 +33,11 @@ final class ErraticPlugin implements Plugin {
     private final AtomicLong queryCount = new AtomicLong();
 
     /**
- * The options of the {@code erratic} directive. A fault with the value N affects every Nth query; 0 disables it.
- * @param large whether an answer has 30 A records instead of one
- */
+     * The options of the {@code erratic} directive. A fault with the value N affects every Nth
+     * query; 0 disables it.
+     *
+     * @param large whether an answer has 30 A records instead of one
+     */
     record Settings(
             List<DomainName> zones,
             int dropEvery,
@@ -80,7 +81,8 @@ final class ErraticPlugin implements Plugin {
                                     settings.large() ? LARGE_ANSWER_RECORDS : 1,
                                     ResourceRecord.address(name, 0, IPV4)),
                             truncated);
-            case RecordType.AAAA -> answer(List.of(ResourceRecord.address(name, 0, IPV6)), truncated);
+            case RecordType.AAAA ->
+                    answer(List.of(ResourceRecord.address(name, 0, IPV6)), truncated);
             case RecordType.AXFR -> answer(transfer(name, truncated), false);
             default -> Reply.failure(ResponseCode.SERVFAIL, name(), "");
         };
@@ -103,8 +105,9 @@ final class ErraticPlugin implements Plugin {
     }
 
     /**
- * Returns a small zone for AXFR. A truncated transfer lacks the closing SOA record (RFC 5936 §2.2).
- */
+     * Returns a small zone for AXFR. A truncated transfer lacks the closing SOA record (RFC 5936
+     * §2.2).
+     */
     private static List<ResourceRecord> transfer(DomainName zone, boolean truncated) {
         DomainName server = DomainName.below(zone, "ns");
         ResourceRecord soa =

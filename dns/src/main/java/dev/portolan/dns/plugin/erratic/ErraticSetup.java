@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.erratic;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.time.Duration;
@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code erratic [ZONES...] { drop [N]; delay [N [DURATION]]; truncate [N]; large }}.
+ * Parses the Corefile directive {@code erratic [ZONES...] { drop [N]; delay [N [DURATION]];
+ * truncate [N]; large }}.
  */
 public final class ErraticSetup implements PluginSetup {
     private static final int DEFAULT_PERIOD = 2;
@@ -37,7 +38,10 @@ public final class ErraticSetup implements PluginSetup {
                     case "drop" -> dropEvery = Optional.of(parsePeriod(line, 1));
                     case "delay" -> {
                         delayEvery = parsePeriod(line, 2);
-                        delayDuration = line.args().size() < 2 ? delayDuration : DirectiveArguments.duration(line.args().get(1));
+                        delayDuration =
+                                line.args().size() < 2
+                                        ? delayDuration
+                                        : DirectiveArguments.duration(line.args().get(1));
                     }
                     case "truncate" -> truncateEvery = parsePeriod(line, 1);
                     case "large" -> large = true;

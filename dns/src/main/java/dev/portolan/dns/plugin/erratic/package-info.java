@@ -1,6 +1,4 @@
-/**
- * The {@code erratic} plugin, which injects faults for testing DNS clients.
- */
+/** The {@code erratic} plugin, which injects faults for testing DNS clients. */
 @NullMarked
 package dev.portolan.dns.plugin.erratic;
 

@@ -17,9 +17,10 @@ final class ErrorsPlugin implements Plugin {
     private final Logger log;
 
     /**
- * Creates the plugin.
- * @param consolidators the consolidators in order; only the first match counts an error
- */
+     * Creates the plugin.
+     *
+     * @param consolidators the consolidators in order; only the first match counts an error
+     */
     ErrorsPlugin(List<ErrorConsolidator> consolidators, Logger log) {
         this.consolidators = List.copyOf(consolidators);
         this.log = log;
@@ -59,14 +60,13 @@ final class ErrorsPlugin implements Plugin {
                                 query.name().lowerCase(),
                                 RecordType.name(query.type()),
                                 error);
-        if (consolidators.stream().noneMatch(consolidator -> consolidator.tryConsolidate(error, line))) {
+        if (consolidators.stream()
+                .noneMatch(consolidator -> consolidator.tryConsolidate(error, line))) {
             log.error("{}", line);
         }
     }
 
-    /**
- * Logs all pending summaries.
- */
+    /** Logs all pending summaries. */
     void flush() {
         consolidators.forEach(ErrorConsolidator::flush);
     }

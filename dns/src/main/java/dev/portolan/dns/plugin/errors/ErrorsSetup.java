@@ -3,12 +3,12 @@ package dev.portolan.dns.plugin.errors;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code errors [stdout] { stacktrace; consolidate DURATION REGEXP [LEVEL] [show_first] }}. The legacy {@code stdout} argument is ignored. So is {@code stacktrace}, because the stack trace of a failing plugin is always logged.
+ * Parses the Corefile directive {@code errors [stdout] { stacktrace; consolidate DURATION REGEXP
+ * [LEVEL] [show_first] }}. The legacy {@code stdout} argument is ignored. So is {@code stacktrace},
+ * because the stack trace of a failing plugin is always logged.
  */
 public final class ErrorsSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(ErrorsPlugin.class);
@@ -47,7 +49,9 @@ public final class ErrorsSetup implements PluginSetup {
                     }
                 }
                 case "consolidate" ->
-                        consolidators.add(new ErrorConsolidator(parseRule(line), log, ErrorsSetup::runAfterDelay));
+                        consolidators.add(
+                                new ErrorConsolidator(
+                                        parseRule(line), log, ErrorsSetup::runAfterDelay));
                 default -> throw directive.unknownProperty(line);
             }
         }
@@ -78,12 +82,14 @@ public final class ErrorsSetup implements PluginSetup {
     private static Pattern parsePattern(CorefileToken token) {
         if (token.text().length() > MAX_PATTERN_LENGTH) {
             throw DirectiveArguments.error(
-                    token, "regex pattern too long: more than " + MAX_PATTERN_LENGTH + " characters");
+                    token,
+                    "regex pattern too long: more than " + MAX_PATTERN_LENGTH + " characters");
         }
         try {
             return Pattern.compile(token.text());
         } catch (PatternSyntaxException e) {
-            throw DirectiveArguments.error(token, "not a regular expression: " + e.getDescription());
+            throw DirectiveArguments.error(
+                    token, "not a regular expression: " + e.getDescription());
         }
     }
 

@@ -1,6 +1,4 @@
-/**
- * The {@code errors} plugin, which logs errors that occur while serving queries.
- */
+/** The {@code errors} plugin, which logs errors that occur while serving queries. */
 @NullMarked
 package dev.portolan.dns.plugin.errors;
 

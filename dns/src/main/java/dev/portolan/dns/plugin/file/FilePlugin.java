@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.file;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.ZoneChangeNotifier;
 import dev.portolan.dns.wire.Reply;
@@ -9,22 +9,19 @@ import dev.portolan.dns.zone.ZoneTable;
 
 import java.util.Optional;
 
-/**
- * The {@code file} plugin. Answers authoritatively from zone files.
- */
+/** The {@code file} plugin. Answers authoritatively from zone files. */
 final class FilePlugin implements Plugin {
     private final ZoneTable<ServedZone> zones;
     private final ZoneChangeNotifier changes;
 
-    /**
- * A zone file and the responder configured by its directive.
- */
+    /** A zone file and the responder configured by its directive. */
     record ServedZone(ZoneFileLoader loader, ZoneResponder responder) {}
 
     /**
- * Creates the plugin.
- * @param changes counts zone reloads, which change the plugin's {@link #cacheVersion}
- */
+     * Creates the plugin.
+     *
+     * @param changes counts zone reloads, which change the plugin's {@link #cacheVersion}
+     */
     FilePlugin(ZoneTable<ServedZone> zones, ZoneChangeNotifier changes) {
         this.zones = zones;
         this.changes = changes;

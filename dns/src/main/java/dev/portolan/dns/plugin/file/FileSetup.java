@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.file;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.PeriodicPluginTask;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.ZoneChangeNotifier;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.zone.ZoneTable;
@@ -25,14 +25,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code file DBFILE [ZONES...] { reload DURATION; reload_by_mtime; fallthrough [ZONES...] }}, which appears once per zone file.
+ * Parses the Corefile directive {@code file DBFILE [ZONES...] { reload DURATION; reload_by_mtime;
+ * fallthrough [ZONES...] }}, which appears once per zone file.
  */
 public final class FileSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(FileSetup.class);
 
-    /**
- * The default interval between checks for changed zone files.
- */
+    /** The default interval between checks for changed zone files. */
     public static final Duration DEFAULT_RELOAD_INTERVAL = Duration.ofMinutes(1);
 
     @Override
@@ -54,16 +53,16 @@ public final class FileSetup implements PluginSetup {
         return Optional.of(new FilePlugin(ZoneTable.of(zones), changes));
     }
 
-    /**
- * The zones of one directive and their reload interval.
- */
+    /** The zones of one directive and their reload interval. */
     private record ReloadGroup(List<ZoneFileLoader> zones, Duration reloadInterval) {
         /**
- * Announces every zone as changed, so that secondaries are notified at startup, and starts the periodic reload.
- */
+         * Announces every zone as changed, so that secondaries are notified at startup, and starts
+         * the periodic reload.
+         */
         AutoCloseable startReloading(ZoneChangeNotifier changes) {
             zones.forEach(zone -> changes.publish(zone.origin()));
-            return PeriodicPluginTask.every(reloadInterval, "dns-file", () -> zones.forEach(ZoneFileLoader::loadOrWarn));
+            return PeriodicPluginTask.every(
+                    reloadInterval, "dns-file", () -> zones.forEach(ZoneFileLoader::loadOrWarn));
         }
     }
 
@@ -106,8 +105,9 @@ public final class FileSetup implements PluginSetup {
     }
 
     /**
- * Loads a zone for the first time. With reloading enabled, a missing file is only a warning, because it may appear later.
- */
+     * Loads a zone for the first time. With reloading enabled, a missing file is only a warning,
+     * because it may appear later.
+     */
     private static void load(ZoneFileLoader loader, CorefileToken token, boolean reloadEnabled) {
         try {
             loader.load();

@@ -15,7 +15,8 @@ import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 
 /**
- * Loads a zone from a file and holds its current version. If a reload fails, the last good version stays in service. Only one thread may load; any thread may read.
+ * Loads a zone from a file and holds its current version. If a reload fails, the last good version
+ * stays in service. Only one thread may load; any thread may read.
  */
 public final class ZoneFileLoader {
     private static final Logger log = LoggerFactory.getLogger(ZoneFileLoader.class);
@@ -28,10 +29,12 @@ public final class ZoneFileLoader {
     private volatile Optional<Zone> zone = Optional.empty();
 
     /**
- * Creates a loader without reading the file.
- * @param reloadByMtime whether to detect changes by modification time instead of SOA serial
- */
-    public ZoneFileLoader(Path file, DomainName origin, boolean reloadByMtime, ZoneChangeNotifier changes) {
+     * Creates a loader without reading the file.
+     *
+     * @param reloadByMtime whether to detect changes by modification time instead of SOA serial
+     */
+    public ZoneFileLoader(
+            Path file, DomainName origin, boolean reloadByMtime, ZoneChangeNotifier changes) {
         this.file = file;
         this.origin = origin;
         this.reloadByMtime = reloadByMtime;
@@ -51,9 +54,11 @@ public final class ZoneFileLoader {
     }
 
     /**
- * Loads the file if it has changed.
- * @throws IOException if the file cannot be read or parsed; a parse error names the file and line
- */
+     * Loads the file if it has changed.
+     *
+     * @throws IOException if the file cannot be read or parsed; a parse error names the file and
+     *     line
+     */
     public void load() throws IOException {
         FileTime mtime = Files.getLastModifiedTime(file);
         Optional<Zone> previous = zone;
@@ -61,7 +66,8 @@ public final class ZoneFileLoader {
                 reloadByMtime
                         ? loadedMtime.equals(Optional.of(mtime))
                         : previous.isPresent()
-                                && ZoneFile.serial(file, origin) == previous.get().timers().serial();
+                                && ZoneFile.serial(file, origin)
+                                        == previous.get().timers().serial();
         if (isUnchanged) {
             return;
         }
@@ -78,9 +84,7 @@ public final class ZoneFileLoader {
         changes.publish(origin);
     }
 
-    /**
- * Calls {@link #load} and logs a failure instead of throwing it.
- */
+    /** Calls {@link #load} and logs a failure instead of throwing it. */
     public void loadOrWarn() {
         try {
             load();

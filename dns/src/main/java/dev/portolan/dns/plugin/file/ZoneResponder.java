@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns zone lookups into responses, and handles fallthrough, out-of-zone CNAME targets and transfers. Shared by the zone-based plugins.
+ * Turns zone lookups into responses, and handles fallthrough, out-of-zone CNAME targets and
+ * transfers. Shared by the zone-based plugins.
+ *
  * @param source the plugin name, for metrics and logs
  * @param fallthrough the zones in which names without records go to the next plugin
  */
@@ -30,13 +32,16 @@ public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerR
     }
 
     /**
- * Answers a request from a zone.
- * @param zone the zone that contains the query name, or empty if it failed to load or has expired
- */
+     * Answers a request from a zone.
+     *
+     * @param zone the zone that contains the query name, or empty if it failed to load or has
+     *     expired
+     */
     public Reply respond(Request request, Optional<Zone> zone, QueryHandler next) {
         Query query = request.query();
         if (query.opcode() != OPCODE_QUERY) {
-            return Reply.failure(ResponseCode.REFUSED, source, "the zone does not accept NOTIFY messages");
+            return Reply.failure(
+                    ResponseCode.REFUSED, source, "the zone does not accept NOTIFY messages");
         }
         if (ZoneTransferResponder.isTransferQuery(query)) {
             return transfer(request, zone);
@@ -56,7 +61,8 @@ public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerR
                                 "")
                         .withSections(answer.answers(), answer.authority(), answer.additional());
         return answer.externalTarget().isPresent()
-                ? appendCnameTarget(reply, request.lookup(answer.externalTarget().get(), query.type()))
+                ? appendCnameTarget(
+                        reply, request.lookup(answer.externalTarget().get(), query.type()))
                 : reply;
     }
 
@@ -70,8 +76,9 @@ public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerR
     }
 
     /**
- * Appends the answers for a CNAME's target to a response, and propagates the target's NXDOMAIN or SERVFAIL.
- */
+     * Appends the answers for a CNAME's target to a response, and propagates the target's NXDOMAIN
+     * or SERVFAIL.
+     */
     public static Reply appendCnameTarget(Reply alias, Reply target) {
         List<ResourceRecord> answers = new ArrayList<>(alias.answers());
         answers.addAll(target.answers());

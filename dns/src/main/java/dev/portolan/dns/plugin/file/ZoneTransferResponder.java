@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.file;
 
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ExtendedError;
 import dev.portolan.dns.wire.Query;
@@ -16,33 +16,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers AXFR and IXFR queries that the {@code transfer} plugin has authorized. Shared by the zone-based plugins.
+ * Answers AXFR and IXFR queries that the {@code transfer} plugin has authorized. Shared by the
+ * zone-based plugins.
+ *
  * @param source the plugin name, for metrics and logs
  */
 public record ZoneTransferResponder(String source) {
-    /**
- * The size of the header, the question without its name, and the OPT record.
- */
+    /** The size of the header, the question without its name, and the OPT record. */
     private static final int MESSAGE_OVERHEAD_BYTES = 12 + 4 + 11;
 
     private static final int RECORD_OVERHEAD_BYTES = 10;
 
-    /**
- * Enough space for a TSIG record, unless the key name is very long.
- */
+    /** Enough space for a TSIG record, unless the key name is very long. */
     private static final int TSIG_RESERVE_BYTES = 256;
 
-    /**
- * Returns true for AXFR and IXFR queries.
- */
+    /** Returns true for AXFR and IXFR queries. */
     public static boolean isTransferQuery(Query query) {
         return query.type() == RecordType.AXFR || query.type() == RecordType.IXFR;
     }
 
     /**
- * Returns true if the transfer is authorized, names the zone apex, and is not an AXFR over UDP (RFC 5936 §4.2).
- * @param origin the apex of the zone that contains the query name
- */
+     * Returns true if the transfer is authorized, names the zone apex, and is not an AXFR over UDP
+     * (RFC 5936 §4.2).
+     *
+     * @param origin the apex of the zone that contains the query name
+     */
     public boolean isAllowed(Request request, DomainName origin) {
         return request.metadata().get(QueryMetadata.TRANSFER_ALLOWED).isPresent()
                 && request.query().name().equals(origin)
@@ -50,24 +48,21 @@ public record ZoneTransferResponder(String source) {
                         || request.query().type() == RecordType.IXFR);
     }
 
-    /**
- * Returns the response for a request that {@link #isAllowed} rejects.
- */
+    /** Returns the response for a request that {@link #isAllowed} rejects. */
     public Reply refused() {
         return Reply.failure(ResponseCode.REFUSED, ExtendedError.PROHIBITED, source, "");
     }
 
-    /**
- * Returns the transfer for a request that {@link #isAllowed} accepts.
- */
+    /** Returns the transfer for a request that {@link #isAllowed} accepts. */
     public Reply respond(Request request, Zone zone) {
         // A client-specific response is neither cached nor shuffled.
         return Reply.answer(source, records(request, zone), List.of()).forThisClientOnly();
     }
 
     /**
- * Returns the changes since the client's serial if they are available, otherwise the full zone. Returns only the SOA record if the client is up to date or must retry over TCP (RFC 1995 §2).
- */
+     * Returns the changes since the client's serial if they are available, otherwise the full zone.
+     * Returns only the SOA record if the client is up to date or must retry over TCP (RFC 1995 §2).
+     */
     private static List<ResourceRecord> records(Request request, Zone zone) {
         Query query = request.query();
         boolean isUdp = request.transport() == DnsTransport.UDP;
@@ -85,7 +80,10 @@ public record ZoneTransferResponder(String source) {
     }
 
     private static boolean fitsInUdp(Query query, List<ResourceRecord> records) {
-        int sizeBytes = MESSAGE_OVERHEAD_BYTES + query.name().length() + (query.signed().isPresent() ? TSIG_RESERVE_BYTES : 0);
+        int sizeBytes =
+                MESSAGE_OVERHEAD_BYTES
+                        + query.name().length()
+                        + (query.signed().isPresent() ? TSIG_RESERVE_BYTES : 0);
         for (ResourceRecord record : records) {
             sizeBytes += record.owner().length() + RECORD_OVERHEAD_BYTES + record.dataLength();
             if (sizeBytes > query.udpLimit()) {

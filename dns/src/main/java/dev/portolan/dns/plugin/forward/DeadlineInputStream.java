@@ -8,7 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A socket input stream with one deadline for a whole response. A plain socket timeout restarts with every read, so a slow upstream could hold a query for hours. Not thread-safe.
+ * A socket input stream with one deadline for a whole response. A plain socket timeout restarts
+ * with every read, so a slow upstream could hold a query for hours. Not thread-safe.
  */
 final class DeadlineInputStream extends FilterInputStream {
     private final Socket socket;
@@ -19,9 +20,7 @@ final class DeadlineInputStream extends FilterInputStream {
         this.socket = socket;
     }
 
-    /**
- * Sets the deadline for all subsequent reads to {@code timeout} from now.
- */
+    /** Sets the deadline for all subsequent reads to {@code timeout} from now. */
     void expireIn(Duration timeout) throws IOException {
         deadlineNanos = System.nanoTime() + timeout.toNanos();
         socket.setSoTimeout((int) timeout.toMillis());

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.forward;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.upstream.ForwardZone;
 import dev.portolan.dns.upstream.UpstreamOptions;
@@ -20,9 +20,7 @@ import java.util.Set;
 
 import javax.net.ssl.SSLSocketFactory;
 
-/**
- * Collects the options in the block of one {@code forward} directive, line by line.
- */
+/** Collects the options in the block of one {@code forward} directive, line by line. */
 final class ForwardOptionsParser {
     private final Directive directive;
     private final UpstreamOptions common;
@@ -77,15 +75,17 @@ final class ForwardOptionsParser {
             case "next_on_nodata" -> nextOnNodata = parseFlag(line);
             case "doh_method" -> usePost = isPost(line);
             case "resolver" ->
-                    throw line.error(line.keyword() + " is not available in Portolan: leave it out");
+                    throw line.error(
+                            line.keyword() + " is not available in Portolan: leave it out");
             default -> throw directive.unknownProperty(line);
         }
     }
 
     /**
- * Builds the settings from the parsed options.
- * @throws dev.portolan.dns.corefile.CorefileException if options conflict
- */
+     * Builds the settings from the parsed options.
+     *
+     * @throws dev.portolan.dns.corefile.CorefileException if options conflict
+     */
     ForwardSettings settings(ForwardZone names, List<UpstreamAddress> upstreams) {
         if (maxAge.isPositive() && maxAge.compareTo(idleTimeout) < 0) {
             throw directive.error("max_age must not be less than expire");
@@ -117,7 +117,9 @@ final class ForwardOptionsParser {
         }
         if (upstream.serverName().isPresent()) {
             throw directive.error(
-                    "upstream " + upstream + " has its own TLS server name; remove that name or tls_servername");
+                    "upstream "
+                            + upstream
+                            + " has its own TLS server name; remove that name or tls_servername");
         }
         return upstream.withServerName(common.serverName().get());
     }
@@ -129,9 +131,7 @@ final class ForwardOptionsParser {
         return needsTls ? Optional.of(common.tls().socketFactory()) : Optional.empty();
     }
 
-    /**
- * Parses {@code health_check DURATION [no_rec] [domain NAME]}.
- */
+    /** Parses {@code health_check DURATION [no_rec] [domain NAME]}. */
     private void parseHealthCheck(Directive line) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.forward;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.Reply;
 
@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code forward} plugin. Sends a query to the first {@link ZoneForwarder} that covers its name. If the response matches that forwarder's {@code next} or {@code next_on_nodata} option, tries the following one.
+ * The {@code forward} plugin. Sends a query to the first {@link ZoneForwarder} that covers its
+ * name. If the response matches that forwarder's {@code next} or {@code next_on_nodata} option,
+ * tries the following one.
  */
 final class ForwardPlugin implements Plugin {
     private final List<ZoneForwarder> forwarders;

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Parses the Corefile directive {@code forward FROM TO... { OPTIONS }}, which may appear several times in a server block.
+ * Parses the Corefile directive {@code forward FROM TO... { OPTIONS }}, which may appear several
+ * times in a server block.
  */
 public final class ForwardSetup implements PluginSetup {
     @Override
@@ -24,7 +25,8 @@ public final class ForwardSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         List<ZoneForwarder> forwarders = new ArrayList<>();
-        Supplier<Optional<UpstreamObserver>> observer = input.context().shared(UpstreamObserver.class);
+        Supplier<Optional<UpstreamObserver>> observer =
+                input.context().shared(UpstreamObserver.class);
         for (Directive directive : input.directives()) {
             for (ForwardSettings settings : parseSettings(directive, input)) {
                 var forwarder = new ZoneForwarder(settings, input.services(), observer);
@@ -40,6 +42,8 @@ public final class ForwardSetup implements PluginSetup {
         var options = new ForwardOptionsParser(directive, common);
         directive.block().forEach(options::parseLine);
         List<UpstreamAddress> upstreams = common.upstreams(UpstreamAddress::parse);
-        return common.forwardZones().stream().map(names -> options.settings(names, upstreams)).toList();
+        return common.forwardZones().stream()
+                .map(names -> options.settings(names, upstreams))
+                .toList();
     }
 }

@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.forward;
 
-import dev.portolan.dns.plugin.RequestTimer;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.plugin.RequestTimer;
 import dev.portolan.dns.plugin.dnstap.UpstreamObserver;
-import dev.portolan.dns.upstream.UpstreamQuery;
 import dev.portolan.dns.upstream.UpstreamHealth;
+import dev.portolan.dns.upstream.UpstreamQuery;
 import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -33,8 +33,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The client for one upstream resolver, with its connection pools, health check and metrics. Ephemeral source ports and random message IDs make responses hard to spoof (RFC 5452). After a failed query, the upstream is probed until it responds.
- * 
+ * The client for one upstream resolver, with its connection pools, health check and metrics.
+ * Ephemeral source ports and random message IDs make responses hard to spoof (RFC 5452). After a
+ * failed query, the upstream is probed until it responds.
+ *
  * <p>Blocking and thread-safe.
  */
 final class ForwardUpstream implements AutoCloseable {
@@ -42,9 +44,7 @@ final class ForwardUpstream implements AutoCloseable {
     private static final String NAME = "forward";
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-    /**
- * A transport, with its value for the {@code proto} metric label.
- */
+    /** A transport, with its value for the {@code proto} metric label. */
     private enum UpstreamTransport {
         UDP("udp"),
         TCP("tcp"),
@@ -58,9 +58,7 @@ final class ForwardUpstream implements AutoCloseable {
         }
     }
 
-    /**
- * The connection pool of one transport, with its hit and miss counters.
- */
+    /** The connection pool of one transport, with its hit and miss counters. */
     private record MeteredPool(UpstreamConnectionPool idle, Counter reused, Counter opened) {}
 
     private final UpstreamAddress address;
@@ -99,14 +97,15 @@ final class ForwardUpstream implements AutoCloseable {
     private MeteredPool createPool(UpstreamTransport transport) {
         Tags poolTags = tags.and("proto", transport.metricLabel);
         return new MeteredPool(
-                new UpstreamConnectionPool(connectionSettings.idleTimeout(), connectionSettings.maxAge(), connectionSettings.maxIdle()),
+                new UpstreamConnectionPool(
+                        connectionSettings.idleTimeout(),
+                        connectionSettings.maxAge(),
+                        connectionSettings.maxIdle()),
                 registry.counter("coredns_proxy_conn_cache_hits", poolTags),
                 registry.counter("coredns_proxy_conn_cache_misses", poolTags));
     }
 
-    /**
- * Returns the address and effective transport to report to an {@link UpstreamObserver}.
- */
+    /** Returns the address and effective transport to report to an {@link UpstreamObserver}. */
     UpstreamObserver.Peer peer(boolean tcp) {
         return new UpstreamObserver.Peer(
                 address.socketAddress(), tcp || address.protocol().isSecure());
@@ -117,10 +116,11 @@ final class ForwardUpstream implements AutoCloseable {
     }
 
     /**
- * Sends a query and records its latency.
- * @param tcp whether to use TCP instead of UDP; ignored for TLS and HTTPS upstreams
- * @throws IOException if no valid response arrives in time
- */
+     * Sends a query and records its latency.
+     *
+     * @param tcp whether to use TCP instead of UDP; ignored for TLS and HTTPS upstreams
+     * @throws IOException if no valid response arrives in time
+     */
     Reply resolve(Query query, boolean tcp) throws IOException {
         long startNanos = System.nanoTime();
         Reply reply = exchange(query, tcp, connectionSettings.readTimeout());
@@ -167,7 +167,10 @@ final class ForwardUpstream implements AutoCloseable {
     }
 
     private static Reply exchange(
-            UpstreamQuery upstreamQuery, MeteredPool pool, UpstreamConnectionPool.PooledConnection pooled, Duration timeout)
+            UpstreamQuery upstreamQuery,
+            MeteredPool pool,
+            UpstreamConnectionPool.PooledConnection pooled,
+            Duration timeout)
             throws IOException {
         boolean succeeded = false;
         try {
@@ -183,10 +186,13 @@ final class ForwardUpstream implements AutoCloseable {
         }
     }
 
-    private UpstreamConnectionPool.PooledConnection open(UpstreamTransport transport, Duration timeout) throws IOException {
+    private UpstreamConnectionPool.PooledConnection open(
+            UpstreamTransport transport, Duration timeout) throws IOException {
         Optional<InetAddress> sourceAddress = connectionSettings.sourceAddress();
         var source =
-                sourceAddress.isPresent() ? new InetSocketAddress(sourceAddress.get(), 0) : new InetSocketAddress(0);
+                sourceAddress.isPresent()
+                        ? new InetSocketAddress(sourceAddress.get(), 0)
+                        : new InetSocketAddress(0);
         var dialer = new UpstreamDialer(source, connectionSettings.tls());
         UpstreamConnection connection =
                 switch (transport) {

@@ -16,7 +16,8 @@ import java.util.Base64;
 import java.util.Locale;
 
 /**
- * A DNS over HTTPS connection (RFC 8484). Uses persistent HTTP/1.1, because one query at a time gains nothing from HTTP/2.
+ * A DNS over HTTPS connection (RFC 8484). Uses persistent HTTP/1.1, because one query at a time
+ * gains nothing from HTTP/2.
  */
 final class HttpsUpstreamConnection implements UpstreamConnection {
     private static final String PATH = "/dns-query";
@@ -33,10 +34,11 @@ final class HttpsUpstreamConnection implements UpstreamConnection {
     private final OutputStream output;
 
     /**
- * Takes ownership of a connected socket.
- * @param host the name or address for the Host header
- * @param usePost whether to use POST instead of GET
- */
+     * Takes ownership of a connected socket.
+     *
+     * @param host the name or address for the Host header
+     * @param usePost whether to use POST instead of GET
+     */
     HttpsUpstreamConnection(Socket socket, String host, boolean usePost) throws IOException {
         this.socket = socket;
         this.deadlineInput = new DeadlineInputStream(socket);
@@ -47,7 +49,8 @@ final class HttpsUpstreamConnection implements UpstreamConnection {
     }
 
     @Override
-    public Reply exchange(UpstreamQuery upstreamQuery, Duration timeout, String source) throws IOException {
+    public Reply exchange(UpstreamQuery upstreamQuery, Duration timeout, String source)
+            throws IOException {
         deadlineInput.expireIn(timeout);
         var request = new ByteArrayOutputStream();
         request.writeBytes(requestHead(upstreamQuery.bytes()).getBytes(StandardCharsets.US_ASCII));
@@ -119,7 +122,8 @@ final class HttpsUpstreamConnection implements UpstreamConnection {
 
     private byte[] readBody(int length) throws IOException {
         if (length < 0 || length > MAX_MESSAGE_BYTES) {
-            throw new IOException("HTTP response has a missing or invalid length: " + length + " bytes");
+            throw new IOException(
+                    "HTTP response has a missing or invalid length: " + length + " bytes");
         }
         byte[] body = input.readNBytes(length);
         if (body.length < length) {

@@ -20,9 +20,7 @@ final class TcpUpstreamConnection implements UpstreamConnection {
     private final DataInputStream input;
     private final OutputStream output;
 
-    /**
- * Takes ownership of a connected socket.
- */
+    /** Takes ownership of a connected socket. */
     TcpUpstreamConnection(Socket socket) throws IOException {
         this.socket = socket;
         this.deadlineInput = new DeadlineInputStream(socket);
@@ -31,7 +29,8 @@ final class TcpUpstreamConnection implements UpstreamConnection {
     }
 
     @Override
-    public Reply exchange(UpstreamQuery upstreamQuery, Duration timeout, String source) throws IOException {
+    public Reply exchange(UpstreamQuery upstreamQuery, Duration timeout, String source)
+            throws IOException {
         deadlineInput.expireIn(timeout);
         byte[] bytes = upstreamQuery.bytes();
         output.write(

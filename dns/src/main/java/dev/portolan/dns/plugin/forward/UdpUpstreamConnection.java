@@ -14,9 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 
-/**
- * A UDP socket connected to one upstream, with its own source port.
- */
+/** A UDP socket connected to one upstream, with its own source port. */
 final class UdpUpstreamConnection implements UpstreamConnection {
     private static final int MAX_DATAGRAM_BYTES = 4096;
 
@@ -28,9 +26,10 @@ final class UdpUpstreamConnection implements UpstreamConnection {
     }
 
     /**
- * Opens a socket.
- * @param localAddress the address to bind; port 0 selects an ephemeral port
- */
+     * Opens a socket.
+     *
+     * @param localAddress the address to bind; port 0 selects an ephemeral port
+     */
     static UdpUpstreamConnection open(InetSocketAddress upstream, InetSocketAddress localAddress)
             throws IOException {
         var socket = new DatagramSocket(localAddress);
@@ -44,10 +43,12 @@ final class UdpUpstreamConnection implements UpstreamConnection {
     }
 
     /**
- * Sends a query and waits for the response. Ignores datagrams whose header does not match, because they may be spoofed.
- */
+     * Sends a query and waits for the response. Ignores datagrams whose header does not match,
+     * because they may be spoofed.
+     */
     @Override
-    public Reply exchange(UpstreamQuery upstreamQuery, Duration timeout, String source) throws IOException {
+    public Reply exchange(UpstreamQuery upstreamQuery, Duration timeout, String source)
+            throws IOException {
         socket.send(new DatagramPacket(upstreamQuery.bytes(), upstreamQuery.bytes().length));
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
@@ -65,9 +66,11 @@ final class UdpUpstreamConnection implements UpstreamConnection {
     }
 
     /**
- * Parses the received datagram. An incomplete message becomes an empty response with the TC flag, so that the client retries over TCP.
- */
-    private Reply parseResponse(UpstreamQuery upstreamQuery, int length, String source) throws IOException {
+     * Parses the received datagram. An incomplete message becomes an empty response with the TC
+     * flag, so that the client retries over TCP.
+     */
+    private Reply parseResponse(UpstreamQuery upstreamQuery, int length, String source)
+            throws IOException {
         try {
             return upstreamQuery.parseResponse(buffer, length, source);
         } catch (WireParseException e) {

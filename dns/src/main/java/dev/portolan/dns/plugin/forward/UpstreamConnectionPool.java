@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The idle connections to one upstream over one transport. The most recently used connection is reused first, so that surplus connections expire. Thread-safe.
+ * The idle connections to one upstream over one transport. The most recently used connection is
+ * reused first, so that surplus connections expire. Thread-safe.
  */
 final class UpstreamConnectionPool implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(UpstreamConnectionPool.class);
@@ -23,9 +24,7 @@ final class UpstreamConnectionPool implements AutoCloseable {
     private final Deque<PooledConnection> idle = new ArrayDeque<>();
     private boolean closed;
 
-    /**
- * A connection with timestamps from {@link System#nanoTime}.
- */
+    /** A connection with timestamps from {@link System#nanoTime}. */
     record PooledConnection(UpstreamConnection connection, long openedAtNanos, long lastUsedNanos) {
         static PooledConnection fresh(UpstreamConnection connection) {
             long nowNanos = System.nanoTime();
@@ -34,11 +33,12 @@ final class UpstreamConnectionPool implements AutoCloseable {
     }
 
     /**
- * Creates an empty pool.
- * @param idleTimeout the idle time after which a connection is closed
- * @param maxAge the maximum lifetime of a connection, or zero for no limit
- * @param maxIdle the maximum number of idle connections, or 0 for no limit
- */
+     * Creates an empty pool.
+     *
+     * @param idleTimeout the idle time after which a connection is closed
+     * @param maxAge the maximum lifetime of a connection, or zero for no limit
+     * @param maxIdle the maximum number of idle connections, or 0 for no limit
+     */
     UpstreamConnectionPool(Duration idleTimeout, Duration maxAge, int maxIdle) {
         this.idleTimeoutNanos = idleTimeout.toNanos();
         this.maxAgeNanos = maxAge.toNanos();
@@ -46,8 +46,9 @@ final class UpstreamConnectionPool implements AutoCloseable {
     }
 
     /**
- * Takes an idle connection, which the upstream may have closed in the meantime. The caller must release or discard it.
- */
+     * Takes an idle connection, which the upstream may have closed in the meantime. The caller must
+     * release or discard it.
+     */
     Optional<PooledConnection> take() {
         closeExpired();
         while (true) {
@@ -70,22 +71,22 @@ final class UpstreamConnectionPool implements AutoCloseable {
         synchronized (idle) {
             boolean full = maxIdle > 0 && idle.size() >= maxIdle;
             if (!closed && !full && !exceedsMaxAge(used, nowNanos)) {
-                idle.addLast(new PooledConnection(used.connection(), used.openedAtNanos(), nowNanos));
+                idle.addLast(
+                        new PooledConnection(used.connection(), used.openedAtNanos(), nowNanos));
                 return;
             }
         }
         discard(used);
     }
 
-    /**
- * Closes connections that have exceeded the idle timeout or the maximum age.
- */
+    /** Closes connections that have exceeded the idle timeout or the maximum age. */
     void closeExpired() {
         long nowNanos = System.nanoTime();
         List<PooledConnection> expired = new ArrayList<>(0);
         synchronized (idle) {
             while (!idle.isEmpty()
-                    && (nowNanos - idle.peekFirst().lastUsedNanos() > idleTimeoutNanos || exceedsMaxAge(idle.peekFirst(), nowNanos))) {
+                    && (nowNanos - idle.peekFirst().lastUsedNanos() > idleTimeoutNanos
+                            || exceedsMaxAge(idle.peekFirst(), nowNanos))) {
                 expired.add(idle.pollFirst());
             }
         }
@@ -104,9 +105,7 @@ final class UpstreamConnectionPool implements AutoCloseable {
         }
     }
 
-    /**
- * Closes the idle connections. Connections in use are closed when they are released.
- */
+    /** Closes the idle connections. Connections in use are closed when they are released. */
     @Override
     public void close() {
         List<PooledConnection> remaining;

@@ -12,14 +12,16 @@ import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Opens TCP and TLS connections to upstreams.
+ *
  * @param localAddress the address to bind; port 0 selects an ephemeral port
  */
 record UpstreamDialer(InetSocketAddress localAddress, Optional<SSLSocketFactory> tls) {
     /**
- * Connects to an upstream and, if its protocol needs TLS, completes the handshake.
- * @param timeout the timeout for connecting and for each later read
- * @throws IOException if connecting or certificate verification fails
- */
+     * Connects to an upstream and, if its protocol needs TLS, completes the handshake.
+     *
+     * @param timeout the timeout for connecting and for each later read
+     * @throws IOException if connecting or certificate verification fails
+     */
     Socket dial(UpstreamAddress upstream, Duration timeout) throws IOException {
         var socket = new Socket();
         try {
@@ -39,7 +41,10 @@ record UpstreamDialer(InetSocketAddress localAddress, Optional<SSLSocketFactory>
                 (SSLSocket)
                         tls.orElseThrow()
                                 .createSocket(
-                                        socket, upstream.tlsPeerName(), upstream.address().port(), true);
+                                        socket,
+                                        upstream.tlsPeerName(),
+                                        upstream.address().port(),
+                                        true);
         SSLParameters parameters = tlsSocket.getSSLParameters();
         // DNS over TLS verifies host names as HTTPS does (RFC 8310 §8.1).
         parameters.setEndpointIdentificationAlgorithm("HTTPS");

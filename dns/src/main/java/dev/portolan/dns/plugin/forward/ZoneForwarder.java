@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.forward;
 
-import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.dnstap.UpstreamObserver;
 import dev.portolan.dns.upstream.UpstreamOrder;
 import dev.portolan.dns.wire.DomainName;
@@ -25,15 +25,14 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Forwards the queries for one zone, trying its healthy upstreams in turn. If all are marked down, it tries a random one unless fail-fast is set, because the health checks may be wrong.
+ * Forwards the queries for one zone, trying its healthy upstreams in turn. If all are marked down,
+ * it tries a random one unless fail-fast is set, because the health checks may be wrong.
  */
 final class ZoneForwarder {
     private static final Logger log = LoggerFactory.getLogger(ZoneForwarder.class);
     private static final String NAME = "forward";
 
-    /**
- * The time after which no further attempt starts.
- */
+    /** The time after which no further attempt starts. */
     private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(5);
 
     private final ForwardSettings settings;
@@ -46,10 +45,14 @@ final class ZoneForwarder {
     private final Counter rejected;
 
     /**
- * Creates a forwarder.
- * @param observer supplies the server block's observer of upstream exchanges, if it has one
- */
-    ZoneForwarder(ForwardSettings settings, PluginServices services, Supplier<Optional<UpstreamObserver>> observer) {
+     * Creates a forwarder.
+     *
+     * @param observer supplies the server block's observer of upstream exchanges, if it has one
+     */
+    ZoneForwarder(
+            ForwardSettings settings,
+            PluginServices services,
+            Supplier<Optional<UpstreamObserver>> observer) {
         this.settings = settings;
         this.observer = observer;
         this.random = services.random();
@@ -65,16 +68,15 @@ final class ZoneForwarder {
         return settings.names().contains(name);
     }
 
-    /**
- * Returns true if the response matches the {@code next} or {@code next_on_nodata} option.
- */
+    /** Returns true if the response matches the {@code next} or {@code next_on_nodata} option. */
     boolean shouldTryNextForwarder(Reply reply) {
         ForwardSettings.FailoverRules rules = settings.failoverRules();
         boolean nextForNodata =
                 reply.code() == ResponseCode.NOERROR
                         && reply.answers().isEmpty()
                         && rules.nextOnNodata();
-        return reply.error().isEmpty() && (nextForNodata || rules.nextCodes().contains(reply.code()));
+        return reply.error().isEmpty()
+                && (nextForNodata || rules.nextCodes().contains(reply.code()));
     }
 
     Reply forward(Request request) {
@@ -108,20 +110,25 @@ final class ZoneForwarder {
     }
 
     /**
- * Cycles through the upstreams until one gives an acceptable response, or the attempts or the time run out.
- */
+     * Cycles through the upstreams until one gives an acceptable response, or the attempts or the
+     * time run out.
+     */
     private Reply tryInOrder(Request request, List<ForwardUpstream> ordered) {
-        Reply lastResponse = Reply.failure(ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
+        Reply lastResponse =
+                Reply.failure(
+                        ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
         long startNanos = System.nanoTime();
         int maxAttempts = settings.maxAttempts();
         for (int attempt = 0;
-                (maxAttempts == 0 || attempt < maxAttempts) && System.nanoTime() - startNanos < TOTAL_TIMEOUT.toNanos();
+                (maxAttempts == 0 || attempt < maxAttempts)
+                        && System.nanoTime() - startNanos < TOTAL_TIMEOUT.toNanos();
                 attempt++) {
             ForwardUpstream upstream = ordered.get(attempt % ordered.size());
             try {
                 Reply reply = queryUpstream(request, upstream);
                 boolean hasUntriedUpstreams = attempt + 1 < ordered.size();
-                if (!hasUntriedUpstreams || !settings.failoverRules().failoverCodes().contains(reply.code())) {
+                if (!hasUntriedUpstreams
+                        || !settings.failoverRules().failoverCodes().contains(reply.code())) {
                     return reply;
                 }
                 lastResponse = reply;
@@ -143,10 +150,13 @@ final class ZoneForwarder {
         boolean clientUsesTcp = request.transport() != DnsTransport.UDP;
         boolean tcp = connection.forceTcp() || (clientUsesTcp && !connection.preferUdp());
         Reply reply = exchangeAndReport(request, upstream, tcp);
-        return reply.truncated() && clientUsesTcp && !tcp ? exchangeAndReport(request, upstream, true) : reply;
+        return reply.truncated() && clientUsesTcp && !tcp
+                ? exchangeAndReport(request, upstream, true)
+                : reply;
     }
 
-    private Reply exchangeAndReport(Request request, ForwardUpstream upstream, boolean tcp) throws IOException {
+    private Reply exchangeAndReport(Request request, ForwardUpstream upstream, boolean tcp)
+            throws IOException {
         Optional<UpstreamObserver> listener = observer.get();
         if (listener.isEmpty()) {
             return upstream.resolve(request.query(), tcp);
@@ -158,13 +168,16 @@ final class ZoneForwarder {
             reply = Optional.of(response);
             return response;
         } finally {
-            listener.get().onUpstreamExchange(request, upstream.peer(tcp), reply, System.nanoTime() - startNanos);
+            listener.get()
+                    .onUpstreamExchange(
+                            request, upstream.peer(tcp), reply, System.nanoTime() - startNanos);
         }
     }
 
     /**
- * Starts the thread that closes expired idle connections. Closing the result stops it and closes all upstreams.
- */
+     * Starts the thread that closes expired idle connections. Closing the result stops it and
+     * closes all upstreams.
+     */
     AutoCloseable start() {
         Thread thread = Thread.ofVirtual().name("dns-forward").start(this::runIdleReaper);
         return () -> {

@@ -15,12 +15,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A memory-mapped GeoIP database in <a href="https://maxmind.github.io/MaxMind-DB/">MaxMind DB</a> format. Thread-safe.
+ * A memory-mapped GeoIP database in <a href="https://maxmind.github.io/MaxMind-DB/">MaxMind DB</a>
+ * format. Thread-safe.
  */
 final class GeoIpDatabase {
-    /**
- * Maps each metadata label to the path of its value in a database record.
- */
+    /** Maps each metadata label to the path of its value in a database record. */
     private static final Map<String, List<String>> PATHS_BY_LABEL =
             Map.ofEntries(
                     Map.entry("geoip/city/name", List.of("city", "names", "en")),
@@ -46,9 +45,10 @@ final class GeoIpDatabase {
     }
 
     /**
- * Opens a database.
- * @throws IOException if the file is missing or not in MaxMind DB format
- */
+     * Opens a database.
+     *
+     * @throws IOException if the file is missing or not in MaxMind DB format
+     */
     static GeoIpDatabase open(Path file) throws IOException {
         return new GeoIpDatabase(
                 new Reader(file.toFile(), Reader.FileMode.MEMORY_MAPPED, new CHMCache()));
@@ -59,16 +59,18 @@ final class GeoIpDatabase {
     }
 
     /**
- * Returns the record for an address, or an empty map if there is none.
- * @throws IOException if the file is corrupt
- */
+     * Returns the record for an address, or an empty map if there is none.
+     *
+     * @throws IOException if the file is corrupt
+     */
     Map<?, ?> find(InetAddress address) throws IOException {
         return Objects.requireNonNullElse(reader.get(address, Map.class), Map.of());
     }
 
     /**
- * Returns a label's value in a record. A missing value is an empty string, or {@code "false"} for a boolean.
- */
+     * Returns a label's value in a record. A missing value is an empty string, or {@code "false"}
+     * for a boolean.
+     */
     static String value(Map<?, ?> record, String label) {
         Optional<Object> value = Optional.of(record);
         for (String name : PATHS_BY_LABEL.getOrDefault(label, List.of())) {
@@ -78,9 +80,7 @@ final class GeoIpDatabase {
         return value.map(GeoIpDatabase::format).orElse(isBoolean ? "false" : "");
     }
 
-    /**
- * Returns a field of a map. For a list, joins that field of all elements with commas.
- */
+    /** Returns a field of a map. For a list, joins that field of all elements with commas. */
     private static Optional<Object> field(Object parent, String name) {
         return switch (parent) {
             case Map<?, ?> map -> Optional.ofNullable(map.get(name));
@@ -95,6 +95,8 @@ final class GeoIpDatabase {
     }
 
     private static String format(Object value) {
-        return value instanceof Double number ? GoValueFormat.format(number.doubleValue()) : value.toString();
+        return value instanceof Double number
+                ? GoValueFormat.format(number.doubleValue())
+                : value.toString();
     }
 }

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The {@code geoip} plugin. Adds the client's location and autonomous system to the request metadata.
+ * The {@code geoip} plugin. Adds the client's location and autonomous system to the request
+ * metadata.
  */
 final class GeoIpPlugin implements Plugin {
     private static final Logger log = LoggerFactory.getLogger(GeoIpPlugin.class);
@@ -25,9 +26,11 @@ final class GeoIpPlugin implements Plugin {
     private final boolean useClientSubnet;
 
     /**
- * Creates the plugin.
- * @param useClientSubnet whether to prefer the EDNS Client Subnet (RFC 7871) to the query's source address
- */
+     * Creates the plugin.
+     *
+     * @param useClientSubnet whether to prefer the EDNS Client Subnet (RFC 7871) to the query's
+     *     source address
+     */
     GeoIpPlugin(GeoIpDatabase database, boolean useClientSubnet) {
         this.database = database;
         this.useClientSubnet = useClientSubnet;
@@ -43,9 +46,7 @@ final class GeoIpPlugin implements Plugin {
         request.metadata().addSource(new LazyClientLookup(request)::value);
     }
 
-    /**
- * The database record for one request, fetched when the first {@code geoip/} label is read.
- */
+    /** The database record for one request, fetched when the first {@code geoip/} label is read. */
     private final class LazyClientLookup {
         private final Request request;
         private @Nullable Map<?, ?> record;
@@ -88,8 +89,9 @@ final class GeoIpPlugin implements Plugin {
     }
 
     /**
- * Extracts the address from EDNS Client Subnet data, padding the omitted trailing bytes with zeros.
- */
+     * Extracts the address from EDNS Client Subnet data, padding the omitted trailing bytes with
+     * zeros.
+     */
     private static Optional<InetAddress> parseSubnetAddress(byte[] data) {
         int length = data[1] == 1 ? 4 : 16;
         try {

@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * Parses the Corefile directive {@code geoip DBFILE { edns-subnet }} and opens the database.
- */
+/** Parses the Corefile directive {@code geoip DBFILE { edns-subnet }} and opens the database. */
 public final class GeoIpSetup implements PluginSetup {
     @Override
     public String name() {

@@ -1,6 +1,4 @@
-/**
- * The {@code geoip} plugin, which looks up a client's location in a MaxMind database.
- */
+/** The {@code geoip} plugin, which looks up a client's location in a MaxMind database. */
 @NullMarked
 package dev.portolan.dns.plugin.geoip;
 

@@ -1,15 +1,15 @@
 package dev.portolan.dns.plugin.globalname;
 
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.discovery.routing.GlobalNameBalancer;
 import dev.portolan.discovery.routing.RoutingPreference;
-import dev.portolan.discovery.catalog.ServiceCatalog;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
-import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.StaleAnswer;
 import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.ClientSubnet;
@@ -32,15 +32,19 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The {@code globalname} plugin. Answers from the federation's GlobalName and DNSEndpoint objects. Returns SERVFAIL until the first service catalog is complete, because clients would cache the negative answers of an empty zone.
+ * The {@code globalname} plugin. Answers from the federation's GlobalName and DNSEndpoint objects.
+ * Returns SERVFAIL until the first service catalog is complete, because clients would cache the
+ * negative answers of an empty zone.
  */
 final class GlobalNamePlugin implements Plugin {
     /**
- * The options of the {@code globalname} directive.
- * @param nameServers the servers listed in the zones' NS records
- * @param spillPercent the utilization at which a member cluster is omitted if a less loaded one is available
- * @param fallthrough the zones in which unknown names go to the next plugin, if configured
- */
+     * The options of the {@code globalname} directive.
+     *
+     * @param nameServers the servers listed in the zones' NS records
+     * @param spillPercent the utilization at which a member cluster is omitted if a less loaded one
+     *     is available
+     * @param fallthrough the zones in which unknown names go to the next plugin, if configured
+     */
     record Settings(
             List<DomainName> zones,
             List<GlobalZone.NameServer> nameServers,
@@ -120,8 +124,9 @@ final class GlobalNamePlugin implements Plugin {
     }
 
     /**
- * Appends the answer for the target of a trailing CNAME. The depth limit of {@link Request#lookup} ends CNAME loops.
- */
+     * Appends the answer for the target of a trailing CNAME. The depth limit of {@link
+     * Request#lookup} ends CNAME loops.
+     */
     private static Reply followCname(Reply reply, Request request) {
         int type = request.query().type();
         if (type == RecordType.CNAME
@@ -141,10 +146,12 @@ final class GlobalNamePlugin implements Plugin {
 
     private RoutingPreference preference() {
         return new RoutingPreference(
-                settings.spillPercent(), services.random().nextInt(RoutingPreference.LAST_SLOT + 1));
+                settings.spillPercent(),
+                services.random().nextInt(RoutingPreference.LAST_SLOT + 1));
     }
 
-    private Reply answerAddresses(GlobalZone zoneData, DomainName zone, GlobalName name, Request request) {
+    private Reply answerAddresses(
+            GlobalZone zoneData, DomainName zone, GlobalName name, Request request) {
         int type = request.query().type();
 
         byte[] client = request.client().getAddress().getAddress();
@@ -173,12 +180,15 @@ final class GlobalNamePlugin implements Plugin {
                 answers.isEmpty()
                         ? zoneData.negativeAnswer(request.query(), zone, ResponseCode.NOERROR)
                         : Reply.answer(name(), answers, List.of()).forThisClientOnly();
-        return name.spec().strategy() == GlobalName.Strategy.Geo ? withSubnetScope(reply, request) : reply;
+        return name.spec().strategy() == GlobalName.Strategy.Geo
+                ? withSubnetScope(reply, request)
+                : reply;
     }
 
     /**
- * Returns the client's country and continent from the {@code geoip} plugin's metadata. Only the Geo strategy needs them.
- */
+     * Returns the client's country and continent from the {@code geoip} plugin's metadata. Only the
+     * Geo strategy needs them.
+     */
     private GlobalName.GeoLocation geoLocation(Request request, GlobalName.Spec spec) {
         if (spec.strategy() != GlobalName.Strategy.Geo) {
             return GlobalName.GeoLocation.UNKNOWN;
@@ -186,7 +196,8 @@ final class GlobalNamePlugin implements Plugin {
         Optional<String> country = request.metadata().get(COUNTRY_LABEL);
         if (country.isEmpty() && !warnedAboutMissingGeoIp.getAndSet(true)) {
             log.warn(
-                    "event=dns.globalname.geoip-missing name={} detail=\"the Geo strategy needs the metadata and geoip plugins in the server block\"",
+                    "event=dns.globalname.geoip-missing name={} detail=\"the Geo strategy needs the"
+                            + " metadata and geoip plugins in the server block\"",
                     spec.hostname());
         }
         return new GlobalName.GeoLocation(
@@ -194,8 +205,9 @@ final class GlobalNamePlugin implements Plugin {
     }
 
     /**
- * Echoes the EDNS Client Subnet with a scope, so that the resolver caches the response for that subnet only (RFC 7871).
- */
+     * Echoes the EDNS Client Subnet with a scope, so that the resolver caches the response for that
+     * subnet only (RFC 7871).
+     */
     private static Reply withSubnetScope(Reply reply, Request request) {
         return request.query()
                 .edns()

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.globalname;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.net.InetAddress;
@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code globalname [ZONES...] { ns NAME [ADDRESS...]; spill PERCENT; fallthrough [ZONES...] }}.
+ * Parses the Corefile directive {@code globalname [ZONES...] { ns NAME [ADDRESS...]; spill PERCENT;
+ * fallthrough [ZONES...] }}.
  */
 public final class GlobalNameSetup implements PluginSetup {
     static final String NAME = "globalname";
@@ -58,9 +59,7 @@ public final class GlobalNameSetup implements PluginSetup {
                         input.services()));
     }
 
-    /**
- * Parses {@code ns NAME [ADDRESS...]}.
- */
+    /** Parses {@code ns NAME [ADDRESS...]}. */
     private static GlobalZone.NameServer parseNameServer(Directive line) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();
@@ -71,7 +70,8 @@ public final class GlobalNameSetup implements PluginSetup {
             try {
                 addresses.add(InetAddress.ofLiteral(token.text()).getAddress());
             } catch (IllegalArgumentException e) {
-                throw DirectiveArguments.error(token, "\"" + token.text() + "\" is not an IP address");
+                throw DirectiveArguments.error(
+                        token, "\"" + token.text() + "\" is not an IP address");
             }
         }
         try {

@@ -22,7 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The authoritative lookup (RFC 1034 §4.3.2) over the GlobalNames and DNSEndpoints of one catalog revision. Unlike a {@link dev.portolan.dns.zone.Zone} it parses a name's records on first use, so a tenant's write does not stall the listener with a rebuild. Thread-safe.
+ * The authoritative lookup (RFC 1034 §4.3.2) over the GlobalNames and DNSEndpoints of one catalog
+ * revision. Unlike a {@link dev.portolan.dns.zone.Zone} it parses a name's records on first use, so
+ * a tenant's write does not stall the listener with a rebuild. Thread-safe.
  */
 final class GlobalZone {
     private static final Logger LOG = LoggerFactory.getLogger(GlobalZone.class);
@@ -36,9 +38,10 @@ final class GlobalZone {
     private final Map<String, List<ResourceRecord>> parsedRecords;
 
     /**
- * A name server configured with the {@code ns} option.
- * @param addresses the glue addresses, 4 or 16 bytes each
- */
+     * A name server configured with the {@code ns} option.
+     *
+     * @param addresses the glue addresses, 4 or 16 bytes each
+     */
     record NameServer(DomainName name, List<byte[]> addresses) {
         List<ResourceRecord> glue(DomainName owner) {
             return addresses.stream()
@@ -61,8 +64,9 @@ final class GlobalZone {
     }
 
     /**
- * Returns the zone for a newer catalog. Reuses the parsed records if the published names are unchanged.
- */
+     * Returns the zone for a newer catalog. Reuses the parsed records if the published names are
+     * unchanged.
+     */
     GlobalZone withCatalog(ServiceCatalog next) {
         return next.globalNames().equals(catalog.globalNames())
                 ? new GlobalZone(next, nameServers, parsedRecords)
@@ -73,21 +77,22 @@ final class GlobalZone {
         return catalog;
     }
 
-    /**
- * Converts a name to the catalog's key format: lower case, without the trailing dot.
- */
+    /** Converts a name to the catalog's key format: lower case, without the trailing dot. */
     private static String hostname(DomainName name) {
         String text = name.lowerCase();
         return text.substring(0, text.length() - 1);
     }
 
     /**
- * Walks from the apex to the query name and returns the response for the first delegation or DNAME, if any.
- */
+     * Walks from the apex to the query name and returns the response for the first delegation or
+     * DNAME, if any.
+     */
     Optional<Reply> findReferralOrDname(Query query, DomainName zone) {
         List<String> labels = query.name().labelsBelow(zone);
         DomainName name = zone;
-        for (int remainingLabels = labels.size(); remainingLabels >= 0 && exists(name, zone); remainingLabels--) {
+        for (int remainingLabels = labels.size();
+                remainingLabels >= 0 && exists(name, zone);
+                remainingLabels--) {
             List<ResourceRecord> records = records(name);
             List<ResourceRecord> servers = ofType(records, RecordType.NS);
             // The DS records at a zone cut belong to the parent (RFC 4035 §3.1.4.1).
@@ -116,7 +121,10 @@ final class GlobalZone {
         }
         ResourceRecord alias =
                 ResourceRecord.name(
-                        name, RecordType.CNAME, dname.ttl(), name.replaceSuffix(dname.owner(), target));
+                        name,
+                        RecordType.CNAME,
+                        dname.ttl(),
+                        name.replaceSuffix(dname.owner(), target));
         return Reply.answer(GlobalNameSetup.NAME, List.of(dname, alias), List.of());
     }
 
@@ -128,8 +136,9 @@ final class GlobalZone {
     }
 
     /**
- * Answers from static records, including wildcards. Returns empty if the name has neither records nor a GlobalName.
- */
+     * Answers from static records, including wildcards. Returns empty if the name has neither
+     * records nor a GlobalName.
+     */
     Optional<Reply> answer(Query query, DomainName zone) {
         List<ResourceRecord> all = new ArrayList<>(records(sourceOfSynthesis(query.name(), zone)));
         if (query.name().equals(zone)) {
@@ -138,7 +147,9 @@ final class GlobalZone {
                             || (record.type() == RecordType.NS && !nameServers.isEmpty()));
             all.add(soa(query, zone));
             nameServers.forEach(server ->
-                    all.add(ResourceRecord.name(zone, RecordType.NS, NS_TTL_SECONDS, server.name())));
+                    all.add(
+                            ResourceRecord.name(
+                                    zone, RecordType.NS, NS_TTL_SECONDS, server.name())));
         }
         if (all.isEmpty() && findGlobalName(query.name()).isEmpty()) {
             return Optional.empty();
@@ -207,8 +218,9 @@ final class GlobalZone {
     }
 
     /**
- * Builds the SOA record. Its serial is the catalog's revision, so all control nodes agree on it.
- */
+     * Builds the SOA record. Its serial is the catalog's revision, so all control nodes agree on
+     * it.
+     */
     private ResourceRecord soa(Query query, DomainName zone) {
         DomainName apex = query.name().suffixLike(zone);
         return ResourceRecord.soa(

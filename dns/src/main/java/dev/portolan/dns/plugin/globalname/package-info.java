@@ -1,5 +1,6 @@
 /**
- * The {@code globalname} plugin, which serves GlobalName and DNSEndpoint objects in zones outside {@code clusterset.local}.
+ * The {@code globalname} plugin, which serves GlobalName and DNSEndpoint objects in zones outside
+ * {@code clusterset.local}.
  */
 @NullMarked
 package dev.portolan.dns.plugin.globalname;

@@ -35,7 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A blocking client for {@code coredns.dns.DnsService/Query}. All calls run on one event loop, and calls to the same upstream share connections. Thread-safe.
+ * A blocking client for {@code coredns.dns.DnsService/Query}. All calls run on one event loop, and
+ * calls to the same upstream share connections. Thread-safe.
  */
 final class DnsGrpcClient implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DnsGrpcClient.class);
@@ -49,10 +50,11 @@ final class DnsGrpcClient implements AutoCloseable {
     private record RunningClient(Vertx vertx, GrpcClient grpc) {}
 
     /**
- * Creates a client that is not yet started.
- * @param tls the TLS settings, or empty for plaintext
- * @param maxConnections the connection limit per upstream
- */
+     * Creates a client that is not yet started.
+     *
+     * @param tls the TLS settings, or empty for plaintext
+     * @param maxConnections the connection limit per upstream
+     */
     DnsGrpcClient(Optional<UpstreamTls> tls, int maxConnections) {
         this.maxConnections = maxConnections;
         this.options = new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2);
@@ -61,14 +63,15 @@ final class DnsGrpcClient implements AutoCloseable {
                     options.setSsl(true)
                             .setUseAlpn(true)
                             .setTrustOptions(TrustOptions.wrap(tlsSettings.trustManager()));
-                    tlsSettings.keyManager().map(KeyCertOptions::wrap).ifPresent(options::setKeyCertOptions);
+                    tlsSettings
+                            .keyManager()
+                            .map(KeyCertOptions::wrap)
+                            .ifPresent(options::setKeyCertOptions);
                 },
                 () -> options.setHttp2ClearTextUpgrade(false));
     }
 
-    /**
- * Starts the event loop. Must precede the first query.
- */
+    /** Starts the event loop. Must precede the first query. */
     void start() {
         Vertx vertx =
                 Vertx.vertx(
@@ -87,10 +90,11 @@ final class DnsGrpcClient implements AutoCloseable {
     }
 
     /**
- * Sends a DNS message and waits for the response.
- * @return the response in wire format, or empty if the gRPC status is NOT_FOUND
- * @throws IOException if the call fails or times out
- */
+     * Sends a DNS message and waits for the response.
+     *
+     * @return the response in wire format, or empty if the gRPC status is NOT_FOUND
+     * @throws IOException if the call fails or times out
+     */
     Optional<byte[]> exchange(SocketAddress upstream, byte[] message, Duration timeout)
             throws IOException {
         RunningClient running = client.orElseThrow(() -> new IOException("closed"));
@@ -130,9 +134,7 @@ final class DnsGrpcClient implements AutoCloseable {
                 .compose(GrpcClientResponse::last);
     }
 
-    /**
- * Stops the event loop. Calls in flight fail.
- */
+    /** Stops the event loop. Calls in flight fail. */
     @Override
     public void close() throws InterruptedException {
         Optional<RunningClient> running = client;

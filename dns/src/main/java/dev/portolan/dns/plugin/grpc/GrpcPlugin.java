@@ -1,9 +1,9 @@
 package dev.portolan.dns.plugin.grpc;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
-import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.upstream.UpstreamOrder;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ExtendedError;
@@ -15,14 +15,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The {@code grpc} plugin. Tries the healthy upstreams in turn until one responds. If all are marked down, it tries them anyway, because the health checks may be wrong.
+ * The {@code grpc} plugin. Tries the healthy upstreams in turn until one responds. If all are
+ * marked down, it tries them anyway, because the health checks may be wrong.
  */
 final class GrpcPlugin implements Plugin {
     static final String NAME = "grpc";
 
-    /**
- * The time limit for all attempts of one query.
- */
+    /** The time limit for all attempts of one query. */
     private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
@@ -42,9 +41,7 @@ final class GrpcPlugin implements Plugin {
                         .toList();
     }
 
-    /**
- * Starts the gRPC client. Closing the result stops the client and the health checks.
- */
+    /** Starts the gRPC client. Closing the result stops the client and the health checks. */
     AutoCloseable start() {
         client.start();
         return () -> {
@@ -79,7 +76,9 @@ final class GrpcPlugin implements Plugin {
     private Reply forward(Request request) {
         List<GrpcUpstream> healthy =
                 upstreams.stream().filter(upstream -> !upstream.health().isDown()).toList();
-        Reply lastFailure = Reply.failure(ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
+        Reply lastFailure =
+                Reply.failure(
+                        ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
         long startNanos = System.nanoTime();
         for (GrpcUpstream upstream : order.of(healthy.isEmpty() ? upstreams : healthy)) {
             Duration remaining = TOTAL_TIMEOUT.minusNanos(System.nanoTime() - startNanos);
@@ -87,7 +86,9 @@ final class GrpcPlugin implements Plugin {
                 break;
             }
             try {
-                return upstream.resolve(request.query(), remaining.compareTo(ATTEMPT_TIMEOUT) < 0 ? remaining : ATTEMPT_TIMEOUT);
+                return upstream.resolve(
+                        request.query(),
+                        remaining.compareTo(ATTEMPT_TIMEOUT) < 0 ? remaining : ATTEMPT_TIMEOUT);
             } catch (IOException e) {
                 upstream.health().onQueryFailed();
                 lastFailure =

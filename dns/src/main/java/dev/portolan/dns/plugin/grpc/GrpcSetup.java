@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.grpc;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.upstream.ResolvConf;
 import dev.portolan.dns.upstream.UpstreamOptions;
 import dev.portolan.dns.wire.DomainName;
@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code grpc FROM TO... { except ZONES...; tls [CERT KEY] [CA]; tls_servername NAME; policy random|round_robin|sequential; fallthrough [ZONES...]; pool_size N; health_check DURATION; max_fails N }}.
+ * Parses the Corefile directive {@code grpc FROM TO... { except ZONES...; tls [CERT KEY] [CA];
+ * tls_servername NAME; policy random|round_robin|sequential; fallthrough [ZONES...]; pool_size N;
+ * health_check DURATION; max_fails N }}.
  */
 public final class GrpcSetup implements PluginSetup {
     private static final int MAX_CONNECTIONS = 100;
@@ -42,9 +44,7 @@ public final class GrpcSetup implements PluginSetup {
         return Optional.of(plugin);
     }
 
-    /**
- * Collects the options in the directive's block, line by line.
- */
+    /** Collects the options in the directive's block, line by line. */
     private static final class OptionsParser {
         private final UpstreamOptions common;
         private final SetupInput input;
@@ -68,7 +68,8 @@ public final class GrpcSetup implements PluginSetup {
                 case "max_fails" -> maxFails = parseNumber(line, 0, Integer.MAX_VALUE);
                 case "health_check" -> {
                     line.singleArg();
-                    healthInterval = DirectiveArguments.positiveDuration(line, line.args().getFirst());
+                    healthInterval =
+                            DirectiveArguments.positiveDuration(line, line.args().getFirst());
                 }
                 default -> throw directive.unknownProperty(line);
             }
@@ -100,13 +101,15 @@ public final class GrpcSetup implements PluginSetup {
             }
             return ResolvConf.addresses(text).stream()
                     .map(address ->
-                            new GrpcPluginSettings.Destination(address.toString(), toSocketAddress(address)))
+                            new GrpcPluginSettings.Destination(
+                                    address.toString(), toSocketAddress(address)))
                     .toList();
         }
 
         /**
- * Builds the socket address. If {@code tls_servername} is set, it becomes the host name, against which the certificate is verified.
- */
+         * Builds the socket address. If {@code tls_servername} is set, it becomes the host name,
+         * against which the certificate is verified.
+         */
         private SocketAddress toSocketAddress(HostPort upstream) {
             String address = upstream.host();
             if (common.serverName().isEmpty()) {

@@ -1,9 +1,9 @@
 package dev.portolan.dns.plugin.grpc;
 
-import dev.portolan.dns.plugin.RequestTimer;
 import dev.portolan.dns.plugin.PluginServices;
-import dev.portolan.dns.upstream.UpstreamQuery;
+import dev.portolan.dns.plugin.RequestTimer;
 import dev.portolan.dns.upstream.UpstreamHealth;
+import dev.portolan.dns.upstream.UpstreamQuery;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
@@ -22,7 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * One upstream resolver of the {@code grpc} plugin, with its health check and metrics. Blocking and thread-safe.
+ * One upstream resolver of the {@code grpc} plugin, with its health check and metrics. Blocking and
+ * thread-safe.
  */
 final class GrpcUpstream implements AutoCloseable {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
@@ -50,7 +51,9 @@ final class GrpcUpstream implements AutoCloseable {
                 RequestTimer.builder("coredns_grpc_request_duration")
                         .tags("to", to)
                         .register(registry);
-        Query probe = Query.of(DomainName.ROOT, RecordType.NS).withFlag(HeaderFlags.RECURSION_DESIRED, true);
+        Query probe =
+                Query.of(DomainName.ROOT, RecordType.NS)
+                        .withFlag(HeaderFlags.RECURSION_DESIRED, true);
         this.health =
                 new UpstreamHealth(
                         settings.healthInterval(),
@@ -64,9 +67,10 @@ final class GrpcUpstream implements AutoCloseable {
     }
 
     /**
- * Sends a query and records its metrics.
- * @throws IOException if no valid response arrives in time
- */
+     * Sends a query and records its metrics.
+     *
+     * @throws IOException if no valid response arrives in time
+     */
     Reply resolve(Query query, Duration timeout) throws IOException {
         long startNanos = System.nanoTime();
         requests.increment();
@@ -82,14 +86,14 @@ final class GrpcUpstream implements AutoCloseable {
         return reply;
     }
 
-    /**
- * Sends a query, and maps the gRPC status NOT_FOUND to NXDOMAIN.
- */
+    /** Sends a query, and maps the gRPC status NOT_FOUND to NXDOMAIN. */
     private Reply exchange(Query query, Duration timeout) throws IOException {
         UpstreamQuery upstreamQuery = UpstreamQuery.of(query, random.nextInt(0x10000));
-        Optional<byte[]> response = client.exchange(destination.address(), upstreamQuery.bytes(), timeout);
+        Optional<byte[]> response =
+                client.exchange(destination.address(), upstreamQuery.bytes(), timeout);
         return response.isPresent()
-                ? upstreamQuery.parseResponse(response.get(), response.get().length, GrpcPlugin.NAME)
+                ? upstreamQuery.parseResponse(
+                        response.get(), response.get().length, GrpcPlugin.NAME)
                 : Reply.empty(ResponseCode.NXDOMAIN, 0, GrpcPlugin.NAME, "");
     }
 

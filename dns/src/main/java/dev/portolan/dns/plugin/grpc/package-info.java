@@ -1,6 +1,4 @@
-/**
- * The {@code grpc} plugin, which proxies queries to upstream resolvers over gRPC.
- */
+/** The {@code grpc} plugin, which proxies queries to upstream resolvers over gRPC. */
 @NullMarked
 package dev.portolan.dns.plugin.grpc;
 

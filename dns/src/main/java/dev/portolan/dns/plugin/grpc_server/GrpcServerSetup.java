@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Parses the Corefile directive {@code grpc_server { max_streams N; max_connections N }}, which limits {@code grpc://} listeners.
+ * Parses the Corefile directive {@code grpc_server { max_streams N; max_connections N }}, which
+ * limits {@code grpc://} listeners.
  */
 public final class GrpcServerSetup implements PluginSetup {
     @Override
@@ -23,7 +24,8 @@ public final class GrpcServerSetup implements PluginSetup {
         HttpLimits limits =
                 ListenerOptions.DEFAULT
                         .grpc()
-                        .withOverrides(input, Set.of(HttpLimits.MAX_STREAMS, HttpLimits.MAX_CONNECTIONS));
+                        .withOverrides(
+                                input, Set.of(HttpLimits.MAX_STREAMS, HttpLimits.MAX_CONNECTIONS));
         input.context().configureListeners(listenerSettings -> listenerSettings.withGrpc(limits));
         return Optional.empty();
     }

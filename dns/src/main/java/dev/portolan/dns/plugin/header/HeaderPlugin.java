@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.header;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.HeaderFlags;
 import dev.portolan.dns.wire.Query;
@@ -10,14 +10,16 @@ import dev.portolan.dns.wire.Reply;
 import java.util.List;
 
 /**
- * The {@code header} plugin. Rewrites the header flags of a query before the next plugin sees it, and of the response afterwards.
+ * The {@code header} plugin. Rewrites the header flags of a query before the next plugin sees it,
+ * and of the response afterwards.
  */
 final class HeaderPlugin implements Plugin {
     /**
- * A change to one flag.
- * @param flag a constant from {@link HeaderFlags}
- * @param set true to set the flag, false to clear it
- */
+     * A change to one flag.
+     *
+     * @param flag a constant from {@link HeaderFlags}
+     * @param set true to set the flag, false to clear it
+     */
     record Rule(int flag, boolean set) {}
 
     private final List<Rule> queryRules;

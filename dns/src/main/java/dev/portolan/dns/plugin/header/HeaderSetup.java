@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.header;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.header.HeaderPlugin.Rule;
 import dev.portolan.dns.wire.HeaderFlags;
 
@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Parses the Corefile directive {@code header { query|response set|clear FLAGS... }}.
- */
+/** Parses the Corefile directive {@code header { query|response set|clear FLAGS... }}. */
 public final class HeaderSetup implements PluginSetup {
     @Override
     public String name() {
@@ -73,7 +71,9 @@ public final class HeaderSetup implements PluginSetup {
             case "aa" -> HeaderFlags.AUTHORITATIVE;
             case "ra" -> HeaderFlags.RECURSION_AVAILABLE;
             case "rd" -> HeaderFlags.RECURSION_DESIRED;
-            default -> throw DirectiveArguments.error(token, "unknown/unsupported flag=" + token.text());
+            default ->
+                    throw DirectiveArguments.error(
+                            token, "unknown/unsupported flag=" + token.text());
         };
     }
 }

@@ -1,6 +1,4 @@
-/**
- * The {@code header} plugin, which sets and clears header flags of queries and responses.
- */
+/** The {@code header} plugin, which sets and clears header flags of queries and responses. */
 @NullMarked
 package dev.portolan.dns.plugin.header;
 

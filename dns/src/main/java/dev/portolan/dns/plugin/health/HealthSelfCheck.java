@@ -17,16 +17,15 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 
 /**
- * Requests this process's own {@code /health} endpoint once a second and records the latency, which rises under overload.
+ * Requests this process's own {@code /health} endpoint once a second and records the latency, which
+ * rises under overload.
  */
 final class HealthSelfCheck {
     private static final Logger log = LoggerFactory.getLogger(HealthSelfCheck.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final int TIMEOUT_MILLIS = 5_000;
 
-    /**
- * Histogram buckets from 0.25 ms to 2.5 s, in powers of ten.
- */
+    /** Histogram buckets from 0.25 ms to 2.5 s, in powers of ten. */
     private static final Duration[] BUCKETS =
             IntStream.range(0, 5)
                     .mapToObj(i -> Duration.ofNanos(250_000L * (long) Math.pow(10, i)))
@@ -49,7 +48,8 @@ final class HealthSelfCheck {
                                 + endpoint.path());
         this.duration =
                 Timer.builder("coredns_health_request_duration")
-                        .description("Latency of the process's requests to its own health endpoint.")
+                        .description(
+                                "Latency of the process's requests to its own health endpoint.")
                         .serviceLevelObjectives(BUCKETS)
                         .register(registry);
         this.failures =

@@ -1,6 +1,4 @@
-/**
- * The {@code health} plugin, which provides an HTTP liveness endpoint.
- */
+/** The {@code health} plugin, which provides an HTTP liveness endpoint. */
 @NullMarked
 package dev.portolan.dns.plugin.health;
 

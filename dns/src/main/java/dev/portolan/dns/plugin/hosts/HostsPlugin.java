@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.hosts;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.WatchedFile;
 import dev.portolan.dns.wire.DomainName;
@@ -14,14 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The {@code hosts} plugin. Answers A, AAAA and PTR queries from a hosts file and from inline entries in the Corefile.
+ * The {@code hosts} plugin. Answers A, AAAA and PTR queries from a hosts file and from inline
+ * entries in the Corefile.
  */
 final class HostsPlugin implements Plugin {
     /**
- * The options of the {@code hosts} directive.
- * @param fallthrough the zones in which unknown names go to the next plugin
- * @param fallthroughUnsupported whether query types other than A, AAAA and PTR also fall through in those zones
- */
+     * The options of the {@code hosts} directive.
+     *
+     * @param fallthrough the zones in which unknown names go to the next plugin
+     * @param fallthroughUnsupported whether query types other than A, AAAA and PTR also fall
+     *     through in those zones
+     */
     record Settings(
             List<DomainName> zones,
             int ttlSeconds,
@@ -74,10 +77,14 @@ final class HostsPlugin implements Plugin {
     }
 
     /**
- * Returns the records, NODATA, or the next plugin's response. Without fallthrough an unknown name gets SERVFAIL, as in CoreDNS, because there is no SOA record for an NXDOMAIN response.
- */
+     * Returns the records, NODATA, or the next plugin's response. Without fallthrough an unknown
+     * name gets SERVFAIL, as in CoreDNS, because there is no SOA record for an NXDOMAIN response.
+     */
     private Reply answerOrFallThrough(
-            List<ResourceRecord> records, HostsTable fileTable, Request request, QueryHandler next) {
+            List<ResourceRecord> records,
+            HostsTable fileTable,
+            Request request,
+            QueryHandler next) {
         DomainName name = request.query().name();
         if (!records.isEmpty()) {
             return answer(records);
@@ -97,13 +104,15 @@ final class HostsPlugin implements Plugin {
         return Reply.answer(name(), records, List.of());
     }
 
-    private void addPtrRecords(List<ResourceRecord> records, DomainName owner, List<DomainName> names) {
+    private void addPtrRecords(
+            List<ResourceRecord> records, DomainName owner, List<DomainName> names) {
         for (DomainName name : names) {
             records.add(ResourceRecord.name(owner, RecordType.PTR, settings.ttlSeconds(), name));
         }
     }
 
-    private void addAddressRecords(List<ResourceRecord> records, DomainName owner, List<byte[]> addresses) {
+    private void addAddressRecords(
+            List<ResourceRecord> records, DomainName owner, List<byte[]> addresses) {
         for (byte[] address : addresses) {
             records.add(ResourceRecord.address(owner, settings.ttlSeconds(), address));
         }

@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.hosts;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.plugin.WatchedFile;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import io.micrometer.core.instrument.Gauge;
@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code hosts [FILE [ZONES...]] { LINES; ttl N; no_reverse; reload DURATION; fallthrough [ZONES...]; fallthrough_unsupported }}.
+ * Parses the Corefile directive {@code hosts [FILE [ZONES...]] { LINES; ttl N; no_reverse; reload
+ * DURATION; fallthrough [ZONES...]; fallthrough_unsupported }}.
  */
 public final class HostsSetup implements PluginSetup {
     private static final int DEFAULT_TTL_SECONDS = 3600;
@@ -60,7 +61,9 @@ public final class HostsSetup implements PluginSetup {
                     fallthroughUnsupported = true;
                 }
                 default -> {
-                    if (!fallthrough.isEmpty() || line.args().isEmpty() || !startsWithAddress(line)) {
+                    if (!fallthrough.isEmpty()
+                            || line.args().isEmpty()
+                            || !startsWithAddress(line)) {
                         throw directive.unknownProperty(line);
                     }
                     inline.add(line.keyword() + " " + String.join(" ", line.argValues()));
@@ -84,7 +87,8 @@ public final class HostsSetup implements PluginSetup {
                         HostsTable.parse(inline, zones, reverse)));
     }
 
-    private static AutoCloseable registerMetrics(WatchedFile<HostsTable> file, MeterRegistry registry) {
+    private static AutoCloseable registerMetrics(
+            WatchedFile<HostsTable> file, MeterRegistry registry) {
         Gauge entries =
                 Gauge.builder("coredns_hosts_entries", file, watched -> watched.value().size())
                         .description("Number of records loaded from the hosts file.")

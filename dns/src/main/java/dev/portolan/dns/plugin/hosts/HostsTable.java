@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The parsed {@code ADDRESS NAME...} lines of a hosts file. A wildcard such as {@code *.example.org} matches exactly one label, and exact entries take precedence. Immutable.
+ * The parsed {@code ADDRESS NAME...} lines of a hosts file. A wildcard such as {@code
+ * *.example.org} matches exactly one label, and exact entries take precedence. Immutable.
  */
 final class HostsTable {
     static final HostsTable EMPTY = new HostsTable();
@@ -26,9 +27,11 @@ final class HostsTable {
     private HostsTable() {}
 
     /**
- * Parses hosts lines. Skips lines that do not start with an IP address, as resolvers do, and names that are invalid or outside the zones.
- * @param generatePtr whether to create PTR entries
- */
+     * Parses hosts lines. Skips lines that do not start with an IP address, as resolvers do, and
+     * names that are invalid or outside the zones.
+     *
+     * @param generatePtr whether to create PTR entries
+     */
     static HostsTable parse(List<String> lines, List<DomainName> zones, boolean generatePtr) {
         var table = new HostsTable();
         for (String line : lines) {
@@ -61,7 +64,9 @@ final class HostsTable {
         if (name.hasFirstLabel(WILDCARD)) {
             hasWildcards = true;
         } else if (generatePtr) {
-            ptrTargets.computeIfAbsent(ReverseZones.nameOf(address), key -> new ArrayList<>()).add(name);
+            ptrTargets
+                    .computeIfAbsent(ReverseZones.nameOf(address), key -> new ArrayList<>())
+                    .add(name);
         }
     }
 
@@ -73,16 +78,12 @@ final class HostsTable {
         return find(ipv6, name);
     }
 
-    /**
- * Returns the host names for a name in {@code in-addr.arpa} or {@code ip6.arpa}.
- */
+    /** Returns the host names for a name in {@code in-addr.arpa} or {@code ip6.arpa}. */
     List<DomainName> ptrTargets(DomainName reverseName) {
         return ptrTargets.getOrDefault(reverseName, List.of());
     }
 
-    /**
- * Returns the total number of A, AAAA and PTR records.
- */
+    /** Returns the total number of A, AAAA and PTR records. */
     int size() {
         return size(ipv4) + size(ipv6) + size(ptrTargets);
     }

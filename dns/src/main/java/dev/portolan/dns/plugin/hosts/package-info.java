@@ -1,5 +1,6 @@
 /**
- * The {@code hosts} plugin, which serves entries in {@code /etc/hosts} format from a file and from the Corefile.
+ * The {@code hosts} plugin, which serves entries in {@code /etc/hosts} format from a file and from
+ * the Corefile.
  */
 @NullMarked
 package dev.portolan.dns.plugin.hosts;

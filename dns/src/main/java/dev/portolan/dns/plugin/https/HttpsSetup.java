@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Parses the Corefile directive {@code https { max_connections N }}, which limits {@code https://} listeners.
+ * Parses the Corefile directive {@code https { max_connections N }}, which limits {@code https://}
+ * listeners.
  */
 public final class HttpsSetup implements PluginSetup {
     @Override
@@ -21,7 +22,9 @@ public final class HttpsSetup implements PluginSetup {
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         HttpLimits limits =
-                ListenerOptions.DEFAULT.https().withOverrides(input, Set.of(HttpLimits.MAX_CONNECTIONS));
+                ListenerOptions.DEFAULT
+                        .https()
+                        .withOverrides(input, Set.of(HttpLimits.MAX_CONNECTIONS));
         input.context().configureListeners(listenerSettings -> listenerSettings.withHttps(limits));
         return Optional.empty();
     }

@@ -1,6 +1,4 @@
-/**
- * The {@code https} plugin, which sets the limits of DNS over HTTPS listeners.
- */
+/** The {@code https} plugin, which sets the limits of DNS over HTTPS listeners. */
 @NullMarked
 package dev.portolan.dns.plugin.https;
 

@@ -2,8 +2,8 @@ package dev.portolan.dns.plugin.k8s_external;
 
 import dev.portolan.dns.kubernetes.ExternalZoneResponder;
 import dev.portolan.dns.kubernetes.ServedCluster;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Reply;
@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The {@code k8s_external} plugin. Serves the external addresses of Services, using the index of the {@code kubernetes} plugin in the same server block.
+ * The {@code k8s_external} plugin. Serves the external addresses of Services, using the index of
+ * the {@code kubernetes} plugin in the same server block.
  */
 final class K8sExternalPlugin implements Plugin {
     private final ExternalZoneResponder.Settings settings;
@@ -22,10 +23,12 @@ final class K8sExternalPlugin implements Plugin {
     private final Supplier<Optional<ServedCluster>> cluster;
 
     /**
- * Creates the plugin.
- * @param fallthrough the zones in which unknown names go to the next plugin
- * @param cluster supplies the cluster of the {@code kubernetes} plugin, if the server block has one
- */
+     * Creates the plugin.
+     *
+     * @param fallthrough the zones in which unknown names go to the next plugin
+     * @param cluster supplies the cluster of the {@code kubernetes} plugin, if the server block has
+     *     one
+     */
     K8sExternalPlugin(
             ExternalZoneResponder.Settings settings,
             Optional<List<DomainName>> fallthrough,
@@ -50,7 +53,9 @@ final class K8sExternalPlugin implements Plugin {
         Optional<ServedCluster> served = cluster.get();
         if (served.isEmpty()) {
             return Reply.failure(
-                    ResponseCode.SERVFAIL, name(), "k8s_external requires the kubernetes plugin in the same server block");
+                    ResponseCode.SERVFAIL,
+                    name(),
+                    "k8s_external requires the kubernetes plugin in the same server block");
         }
         boolean isSynced = served.get().feed().isSynced();
         Reply reply =
@@ -65,9 +70,7 @@ final class K8sExternalPlugin implements Plugin {
         return isSynced ? reply : reply.withCode(ResponseCode.SERVFAIL);
     }
 
-    /**
- * Returns true, because resolving a load balancer's host name may need an upstream query.
- */
+    /** Returns true, because resolving a load balancer's host name may need an upstream query. */
     @Override
     public boolean mayBlock() {
         return true;

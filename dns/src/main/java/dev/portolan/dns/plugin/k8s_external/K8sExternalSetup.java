@@ -3,17 +3,18 @@ package dev.portolan.dns.plugin.k8s_external;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.kubernetes.ExternalZoneResponder;
 import dev.portolan.dns.kubernetes.ServedCluster;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code k8s_external [ZONES...] { apex LABEL; ttl N; headless; fallthrough [ZONES...] }}.
+ * Parses the Corefile directive {@code k8s_external [ZONES...] { apex LABEL; ttl N; headless;
+ * fallthrough [ZONES...] }}.
  */
 public final class K8sExternalSetup implements PluginSetup {
     private static final int MAX_TTL_SECONDS = 3600;

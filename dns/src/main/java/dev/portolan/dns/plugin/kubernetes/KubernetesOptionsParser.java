@@ -2,14 +2,14 @@ package dev.portolan.dns.plugin.kubernetes;
 
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.kubernetes.ApiServerAccess;
-import dev.portolan.dns.kubernetes.KubernetesSource.WatchedKind;
-import dev.portolan.dns.kubernetes.KubernetesSource.RateLimits;
-import dev.portolan.dns.kubernetes.KubernetesSource.WatchRequest;
 import dev.portolan.dns.kubernetes.ClusterDnsSettings;
 import dev.portolan.dns.kubernetes.ClusterDnsSettings.PodMode;
 import dev.portolan.dns.kubernetes.IndexedObjectParser;
-import dev.portolan.dns.plugin.SetupInput;
+import dev.portolan.dns.kubernetes.KubernetesSource.RateLimits;
+import dev.portolan.dns.kubernetes.KubernetesSource.WatchRequest;
+import dev.portolan.dns.kubernetes.KubernetesSource.WatchedKind;
 import dev.portolan.dns.plugin.DirectiveArguments;
+import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.model.resource.ResourceType;
 
@@ -22,9 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Collects the options in the block of the {@code kubernetes} directive, line by line.
- */
+/** Collects the options in the block of the {@code kubernetes} directive, line by line. */
 final class KubernetesOptionsParser {
     private static final Logger log = LoggerFactory.getLogger(KubernetesOptionsParser.class);
     private static final int MAX_TTL_SECONDS = 3600;
@@ -54,9 +52,10 @@ final class KubernetesOptionsParser {
     }
 
     /**
- * Parses one option.
- * @param directive the enclosing directive, for error messages
- */
+     * Parses one option.
+     *
+     * @param directive the enclosing directive, for error messages
+     */
     void parseLine(Directive directive, Directive line) {
         switch (line.keyword()) {
             case "multicluster" ->
@@ -91,7 +90,9 @@ final class KubernetesOptionsParser {
             case "endpoint" -> {
                 apiServerUrl = Optional.of(args.getFirst());
                 if (args.size() > 1) {
-                    log.warn("event=dns.kubernetes.extra-endpoints-ignored used={}", args.getFirst());
+                    log.warn(
+                            "event=dns.kubernetes.extra-endpoints-ignored used={}",
+                            args.getFirst());
                 }
             }
             case "tls" -> {
@@ -154,9 +155,7 @@ final class KubernetesOptionsParser {
         };
     }
 
-    /**
- * Parses {@code ignore empty_service}. Further arguments are ignored, as in CoreDNS.
- */
+    /** Parses {@code ignore empty_service}. Further arguments are ignored, as in CoreDNS. */
     private static boolean parseIgnore(Directive line) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();
@@ -195,9 +194,7 @@ final class KubernetesOptionsParser {
         return text;
     }
 
-    /**
- * Checks the constraints that involve more than one option.
- */
+    /** Checks the constraints that involve more than one option. */
     void requireConsistent(Directive directive) {
         if (!namespaces.isEmpty() && !namespaceLabels.isEmpty()) {
             throw directive.error("namespaces and namespace_labels cannot both be set");
@@ -232,9 +229,7 @@ final class KubernetesOptionsParser {
                 fallthrough);
     }
 
-    /**
- * Returns the watches to start. Kinds that the configuration does not need are not watched.
- */
+    /** Returns the watches to start. Kinds that the configuration does not need are not watched. */
     WatchRequest watchRequest() {
         List<WatchedKind> kinds = new ArrayList<>();
         kinds.add(new WatchedKind(ResourceType.NAMESPACES, namespaceLabels, true));
@@ -248,7 +243,11 @@ final class KubernetesOptionsParser {
         if (!clusterSetZones.isEmpty()) {
             kinds.add(new WatchedKind(IndexedObjectParser.SERVICE_IMPORTS, "", false));
             if (watchEndpoints && !labels.isEmpty()) {
-                kinds.add(new WatchedKind(ResourceType.ENDPOINT_SLICES, IndexedObjectParser.IMPORTED_SERVICE_LABEL, true));
+                kinds.add(
+                        new WatchedKind(
+                                ResourceType.ENDPOINT_SLICES,
+                                IndexedObjectParser.IMPORTED_SERVICE_LABEL,
+                                true));
             }
         }
         return new WatchRequest(access(), limits, kinds);

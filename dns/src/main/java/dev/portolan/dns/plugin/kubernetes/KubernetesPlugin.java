@@ -1,15 +1,15 @@
 package dev.portolan.dns.plugin.kubernetes;
 
+import dev.portolan.dns.kubernetes.ClusterDnsSettings;
 import dev.portolan.dns.kubernetes.ClusterIndex;
 import dev.portolan.dns.kubernetes.ClusterZoneResponder;
-import dev.portolan.dns.kubernetes.ClusterDnsSettings;
 import dev.portolan.dns.kubernetes.KubernetesQueryMetadata;
 import dev.portolan.dns.kubernetes.ServedCluster;
+import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.QueryMetadata;
-import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.strict.StrictServiceResolver;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ExtendedError;
@@ -24,16 +24,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code kubernetes} plugin. Answers queries for a cluster's services and pods. Until the initial sync completes, it returns SERVFAIL instead of NXDOMAIN, which clients would cache.
+ * The {@code kubernetes} plugin. Answers queries for a cluster's services and pods. Until the
+ * initial sync completes, it returns SERVFAIL instead of NXDOMAIN, which clients would cache.
  */
 final class KubernetesPlugin implements Plugin {
     private final ServedCluster cluster;
     private final AnswerRules rules;
     private volatile CachedResponder cached;
 
-    /**
- * A responder and the index version that it was built for.
- */
+    /** A responder and the index version that it was built for. */
     private record CachedResponder(ClusterIndex index, ClusterZoneResponder responder) {}
 
     KubernetesPlugin(ServedCluster cluster, AnswerRules rules) {
@@ -91,8 +90,9 @@ final class KubernetesPlugin implements Plugin {
     }
 
     /**
- * Answers AXFR or IXFR with the full zone if the {@code transfer} plugin has authorized the client. An IXFR over UDP gets only the SOA record (RFC 1995 §2).
- */
+     * Answers AXFR or IXFR with the full zone if the {@code transfer} plugin has authorized the
+     * client. An IXFR over UDP gets only the SOA record (RFC 1995 §2).
+     */
     private Reply transfer(Request request, DomainName zone, ClusterZoneResponder responder) {
         boolean isUdp = request.transport() == DnsTransport.UDP;
         if (request.metadata().get(QueryMetadata.TRANSFER_ALLOWED).isEmpty()
@@ -112,13 +112,13 @@ final class KubernetesPlugin implements Plugin {
 
     @Override
     public void addMetadata(Request request) {
-        var metadata = new KubernetesQueryMetadata(cluster, request.query().name(), request.client().getAddress());
+        var metadata =
+                new KubernetesQueryMetadata(
+                        cluster, request.query().name(), request.client().getAddress());
         request.metadata().addSource(metadata::value);
     }
 
-    /**
- * Returns true, because resolving an ExternalName service may need an upstream query.
- */
+    /** Returns true, because resolving an ExternalName service may need an upstream query. */
     @Override
     public boolean mayBlock() {
         return true;
@@ -133,8 +133,9 @@ final class KubernetesPlugin implements Plugin {
     }
 
     /**
- * Returns the responder for the current index. Racing threads may each build one, which is harmless.
- */
+     * Returns the responder for the current index. Racing threads may each build one, which is
+     * harmless.
+     */
     private ClusterZoneResponder responder() {
         ClusterIndex index = cluster.feed().index();
         CachedResponder current = cached;
@@ -146,6 +147,7 @@ final class KubernetesPlugin implements Plugin {
     }
 
     private CachedResponder createResponder(ClusterIndex index) {
-        return new CachedResponder(index, new ClusterZoneResponder(cluster.settings(), index, cluster.own(), name()));
+        return new CachedResponder(
+                index, new ClusterZoneResponder(cluster.settings(), index, cluster.own(), name()));
     }
 }

@@ -1,9 +1,9 @@
 package dev.portolan.dns.plugin.kubernetes;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.kubernetes.ClusterDnsSettings;
 import dev.portolan.dns.kubernetes.ClusterIndexUpdater;
 import dev.portolan.dns.kubernetes.KubernetesSource;
-import dev.portolan.dns.kubernetes.ClusterDnsSettings;
 import dev.portolan.dns.kubernetes.ServedCluster;
 import dev.portolan.dns.plugin.LocalAddresses;
 import dev.portolan.dns.plugin.Plugin;
@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets up the Corefile directive {@code kubernetes [ZONES...] { … }} and its watches. {@link KubernetesOptionsParser} parses the options.
+ * Sets up the Corefile directive {@code kubernetes [ZONES...] { … }} and its watches. {@link
+ * KubernetesOptionsParser} parses the options.
  */
 public final class KubernetesSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(KubernetesSetup.class);
@@ -50,15 +51,17 @@ public final class KubernetesSetup implements PluginSetup {
         var listener = new ProgrammingLatencyRecorder(updater, input.services());
         Duration startupTimeout = options.startupTimeout();
         ServerContext parts = input.context();
-        parts.addStartupTask(() -> startWatching(source, options.watchRequest(), listener, updater, startupTimeout));
+        parts.addStartupTask(() ->
+                startWatching(source, options.watchRequest(), listener, updater, startupTimeout));
         parts.readyWhen(name(), updater::isSynced);
         parts.share(ServedCluster.class, cluster);
         return Optional.of(new KubernetesPlugin(cluster, input.rules()));
     }
 
     /**
- * Starts the watches and waits up to the startup timeout for the initial sync, so that a new Corefile starts with a complete index.
- */
+     * Starts the watches and waits up to the startup timeout for the initial sync, so that a new
+     * Corefile starts with a complete index.
+     */
     private static AutoCloseable startWatching(
             KubernetesSource source,
             KubernetesSource.WatchRequest request,

@@ -4,7 +4,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A syntax check for label selectors in {@code kubectl -l} format. The API server evaluates the selectors; this check reports mistakes when the Corefile is loaded.
+ * A syntax check for label selectors in {@code kubectl -l} format. The API server evaluates the
+ * selectors; this check reports mistakes when the Corefile is loaded.
  */
 final class LabelSelectorSyntax {
     private static final String KEY = "[A-Za-z0-9](?:[A-Za-z0-9_./-]*[A-Za-z0-9])?";
@@ -26,9 +27,7 @@ final class LabelSelectorSyntax {
 
     private LabelSelectorSyntax() {}
 
-    /**
- * Returns the first malformed requirement, or empty if the selector is valid.
- */
+    /** Returns the first malformed requirement, or empty if the selector is valid. */
     static Optional<String> firstInvalidRequirement(String selector) {
         return COMMA_OUTSIDE_SETS
                 .splitAsStream(selector)

@@ -17,15 +17,16 @@ import java.time.format.DateTimeParseException;
 import java.util.stream.IntStream;
 
 /**
- * Forwards watch events to a {@link ClusterIndexUpdater} and measures DNS programming latency: the time from a change to a headless service's pods until DNS reflects it. Kubernetes writes the start time to an annotation on the EndpointSlices of services with a selector.
+ * Forwards watch events to a {@link ClusterIndexUpdater} and measures DNS programming latency: the
+ * time from a change to a headless service's pods until DNS reflects it. Kubernetes writes the
+ * start time to an annotation on the EndpointSlices of services with a selector.
  */
 final class ProgrammingLatencyRecorder implements KubernetesSource.Listener {
-    private static final String TRIGGER_TIME_ANNOTATION = "endpoints.kubernetes.io/last-change-trigger-time";
+    private static final String TRIGGER_TIME_ANNOTATION =
+            "endpoints.kubernetes.io/last-change-trigger-time";
     private static final String SERVICE_NAME_LABEL = "kubernetes.io/service-name";
 
-    /**
- * Histogram buckets that start at 1 ms and double.
- */
+    /** Histogram buckets that start at 1 ms and double. */
     private static final Duration[] BUCKETS =
             IntStream.range(0, 20)
                     .mapToObj(i -> Duration.ofMillis(1L << i))

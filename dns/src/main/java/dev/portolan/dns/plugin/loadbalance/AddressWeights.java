@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The weight file of {@code loadbalance weighted}. A weight from 1 to 255 sets the relative chance that an address comes first. Immutable.
+ * The weight file of {@code loadbalance weighted}. A weight from 1 to 255 sets the relative chance
+ * that an address comes first. Immutable.
  */
 final class AddressWeights {
     static final AddressWeights EQUAL = new AddressWeights(Map.of());
@@ -28,9 +29,11 @@ final class AddressWeights {
     }
 
     /**
- * Parses a file in which each line with a domain name is followed by {@code ADDRESS WEIGHT} lines.
- * @throws IllegalArgumentException if a line is invalid
- */
+     * Parses a file in which each line with a domain name is followed by {@code ADDRESS WEIGHT}
+     * lines.
+     *
+     * @throws IllegalArgumentException if a line is invalid
+     */
     static AddressWeights parse(List<String> lines) {
         Map<DomainName, Map<ByteBuffer, Integer>> byName = new HashMap<>();
         Map<ByteBuffer, Integer> current = null;
@@ -47,7 +50,9 @@ final class AddressWeights {
                 current.put(ByteBuffer.wrap(address.get()), parseWeight(words[1]));
             } else {
                 throw new IllegalArgumentException(
-                        "invalid line \"" + line + "\": expected a domain name, or ADDRESS WEIGHT after one");
+                        "invalid line \""
+                                + line
+                                + "\": expected a domain name, or ADDRESS WEIGHT after one");
             }
         }
         return new AddressWeights(byName);
@@ -60,7 +65,8 @@ final class AddressWeights {
                 return weight;
             }
         }
-        throw new IllegalArgumentException("invalid weight \"" + text + "\": expected 1 to " + MAX_WEIGHT);
+        throw new IllegalArgumentException(
+                "invalid weight \"" + text + "\": expected 1 to " + MAX_WEIGHT);
     }
 
     int weightOf(ResourceRecord address) {
@@ -73,9 +79,11 @@ final class AddressWeights {
     }
 
     /**
- * Returns the index of the address that a random value selects.
- * @param randomValue a value from 0 to {@link #sum}, exclusive; the lowest values select the heaviest address
- */
+     * Returns the index of the address that a random value selects.
+     *
+     * @param randomValue a value from 0 to {@link #sum}, exclusive; the lowest values select the
+     *     heaviest address
+     */
     int choose(List<ResourceRecord> addresses, int randomValue) {
         List<Integer> heaviestFirst =
                 IntStream.range(0, addresses.size())
@@ -89,6 +97,7 @@ final class AddressWeights {
                 return index;
             }
         }
-        throw new IllegalArgumentException(randomValue + " is not below the sum of weights " + cumulative);
+        throw new IllegalArgumentException(
+                randomValue + " is not below the sum of weights " + cumulative);
     }
 }

@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.loadbalance;
 
 import dev.portolan.discovery.client.Cidr;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The {@code loadbalance} plugin: shuffles the records of a response and puts CNAMEs first. Client-specific responses are already sorted by preference and stay unchanged.
+ * The {@code loadbalance} plugin: shuffles the records of a response and puts CNAMEs first.
+ * Client-specific responses are already sorted by preference and stay unchanged.
  */
 final class LoadBalancePlugin implements Plugin {
     private final Optional<Supplier<AddressWeights>> weights;
@@ -25,12 +26,15 @@ final class LoadBalancePlugin implements Plugin {
     private final RandomGenerator random;
 
     /**
- * Creates the plugin.
- * @param weights the weights for choosing the first address, or empty to shuffle uniformly
- * @param preferredNetworks the networks whose addresses come first, in this order
- */
+     * Creates the plugin.
+     *
+     * @param weights the weights for choosing the first address, or empty to shuffle uniformly
+     * @param preferredNetworks the networks whose addresses come first, in this order
+     */
     LoadBalancePlugin(
-            Optional<Supplier<AddressWeights>> weights, List<Cidr> preferredNetworks, RandomGenerator random) {
+            Optional<Supplier<AddressWeights>> weights,
+            List<Cidr> preferredNetworks,
+            RandomGenerator random) {
         this.weights = weights;
         this.preferredNetworks = List.copyOf(preferredNetworks);
         this.random = random;
@@ -41,9 +45,7 @@ final class LoadBalancePlugin implements Plugin {
         return "loadbalance";
     }
 
-    /**
- * Client-specific responses are never reordered, so they remain cacheable.
- */
+    /** Client-specific responses are never reordered, so they remain cacheable. */
     @Override
     public long clientCacheVersion() {
         return 0;
@@ -63,8 +65,9 @@ final class LoadBalancePlugin implements Plugin {
     }
 
     /**
- * Returns true if responses to this query type are reordered. Record order matters in zone transfers, and weights apply only to addresses.
- */
+     * Returns true if responses to this query type are reordered. Record order matters in zone
+     * transfers, and weights apply only to addresses.
+     */
     private boolean appliesTo(int type) {
         return switch (type) {
             case RecordType.AXFR, RecordType.IXFR -> false;
@@ -102,7 +105,8 @@ final class LoadBalancePlugin implements Plugin {
         return result;
     }
 
-    private void moveWeightedChoiceToFront(List<ResourceRecord> addresses, AddressWeights currentWeights) {
+    private void moveWeightedChoiceToFront(
+            List<ResourceRecord> addresses, AddressWeights currentWeights) {
         if (!addresses.isEmpty()) {
             int randomValue = random.nextInt(currentWeights.sum(addresses));
             Collections.swap(addresses, 0, currentWeights.choose(addresses, randomValue));

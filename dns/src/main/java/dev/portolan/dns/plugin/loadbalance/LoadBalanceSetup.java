@@ -2,11 +2,11 @@ package dev.portolan.dns.plugin.loadbalance;
 
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.plugin.WatchedFile;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Parses the Corefile directive {@code loadbalance [round_robin | weighted FILE] { reload DURATION; prefer NETWORKS... }}.
+ * Parses the Corefile directive {@code loadbalance [round_robin | weighted FILE] { reload DURATION;
+ * prefer NETWORKS... }}.
  */
 public final class LoadBalanceSetup implements PluginSetup {
     private static final Duration DEFAULT_RELOAD_INTERVAL = Duration.ofSeconds(30);
@@ -54,7 +55,9 @@ public final class LoadBalanceSetup implements PluginSetup {
         }
         return Optional.of(
                 new LoadBalancePlugin(
-                        weighted ? Optional.of(watchWeightFile(input, reloadInterval)) : Optional.empty(),
+                        weighted
+                                ? Optional.of(watchWeightFile(input, reloadInterval))
+                                : Optional.empty(),
                         preferred,
                         input.services().random()));
     }
@@ -82,7 +85,8 @@ public final class LoadBalanceSetup implements PluginSetup {
         };
     }
 
-    private static Supplier<AddressWeights> watchWeightFile(SetupInput input, Duration reloadInterval) {
+    private static Supplier<AddressWeights> watchWeightFile(
+            SetupInput input, Duration reloadInterval) {
         var file =
                 new WatchedFile<>(
                         input.resolvePath(input.singleDirective().argValues().getLast()),

@@ -1,6 +1,4 @@
-/**
- * The {@code loadbalance} plugin, which randomizes the order of A, AAAA and MX records.
- */
+/** The {@code loadbalance} plugin, which randomizes the order of A, AAAA and MX records. */
 @NullMarked
 package dev.portolan.dns.plugin.loadbalance;
 

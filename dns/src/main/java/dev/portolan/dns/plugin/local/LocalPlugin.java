@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.local;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code local} plugin: serves the {@code localhost} zone and the reverse zones of 0/8, 127/8 and 255/8 (RFC 6303, RFC 6761). Optionally also answers names whose first label is {@code localhost}, which search lists produce.
+ * The {@code local} plugin: serves the {@code localhost} zone and the reverse zones of 0/8, 127/8
+ * and 255/8 (RFC 6303, RFC 6761). Optionally also answers names whose first label is {@code
+ * localhost}, which search lists produce.
  */
 final class LocalPlugin implements Plugin {
     private static final long TTL_SECONDS = 604_800;
@@ -52,9 +54,11 @@ final class LocalPlugin implements Plugin {
     private final Counter prefixQueries;
 
     /**
- * Creates the plugin.
- * @param answersPrefix whether names such as {@code localhost.example.org} resolve to the loopback address
- */
+     * Creates the plugin.
+     *
+     * @param answersPrefix whether names such as {@code localhost.example.org} resolve to the
+     *     loopback address
+     */
     LocalPlugin(boolean answersPrefix, MeterRegistry registry) {
         this.answersPrefix = answersPrefix;
         this.prefixQueries =
@@ -100,8 +104,10 @@ final class LocalPlugin implements Plugin {
 
     private static Optional<ResourceRecord> loopbackRecord(DomainName name, int type) {
         return switch (type) {
-            case RecordType.A -> Optional.of(ResourceRecord.address(name, TTL_SECONDS, LOOPBACK_IPV4));
-            case RecordType.AAAA -> Optional.of(ResourceRecord.address(name, TTL_SECONDS, LOOPBACK_IPV6));
+            case RecordType.A ->
+                    Optional.of(ResourceRecord.address(name, TTL_SECONDS, LOOPBACK_IPV4));
+            case RecordType.AAAA ->
+                    Optional.of(ResourceRecord.address(name, TTL_SECONDS, LOOPBACK_IPV6));
             default -> Optional.empty();
         };
     }
@@ -117,9 +123,7 @@ final class LocalPlugin implements Plugin {
                 zone);
     }
 
-    /**
- * Returns a response with the record, or NODATA with the zone's SOA if there is none.
- */
+    /** Returns a response with the record, or NODATA with the zone's SOA if there is none. */
     private Reply answer(Optional<ResourceRecord> record, DomainName zone) {
         return Reply.empty(ResponseCode.NOERROR, 0, name(), "")
                 .withSections(

@@ -7,9 +7,7 @@ import dev.portolan.dns.plugin.SetupInput;
 
 import java.util.Optional;
 
-/**
- * Parses the Corefile directive {@code local { localhost_prefix on|off }}.
- */
+/** Parses the Corefile directive {@code local { localhost_prefix on|off }}. */
 public final class LocalSetup implements PluginSetup {
     @Override
     public String name() {

@@ -12,14 +12,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The {@code log} plugin: logs one line per query, using the first rule whose zone contains the query name.
+ * The {@code log} plugin: logs one line per query, using the first rule whose zone contains the
+ * query name.
  */
 final class LogPlugin implements Plugin {
     private static final Logger log = LoggerFactory.getLogger(LogPlugin.class);
 
-    /**
- * The response classes that the {@code class} option can select.
- */
+    /** The response classes that the {@code class} option can select. */
     enum ReplyClass {
         SUCCESS,
         DENIAL,
@@ -28,9 +27,10 @@ final class LogPlugin implements Plugin {
     }
 
     /**
- * The logging configuration of one zone.
- * @param classes the response classes to log
- */
+     * The logging configuration of one zone.
+     *
+     * @param classes the response classes to log
+     */
     record Rule(DomainName zone, QueryLogFormat format, Set<ReplyClass> classes) {
         Rule {
             classes = Set.copyOf(classes);

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.log;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.log.LogPlugin.ReplyClass;
 import dev.portolan.dns.plugin.log.LogPlugin.Rule;
 import dev.portolan.dns.wire.DomainName;
@@ -17,9 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Parses the Corefile directive {@code log [ZONES...] [FORMAT] { class CLASSES... }}.
- */
+/** Parses the Corefile directive {@code log [ZONES...] [FORMAT] { class CLASSES... }}. */
 public final class LogSetup implements PluginSetup {
     @Override
     public String name() {

@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * The placeholders of a query log format. Names that start with {@code >} are case-insensitive.
- */
+/** The placeholders of a query log format. Names that start with {@code >} are case-insensitive. */
 public enum QueryLogField {
     TYPE("type"),
     NAME("name"),
@@ -42,7 +40,8 @@ public enum QueryLogField {
     private static final Map<String, QueryLogField> BY_NAME =
             Arrays.stream(values())
                     .collect(
-                            Collectors.toUnmodifiableMap(field -> field.placeholder, Function.identity()));
+                            Collectors.toUnmodifiableMap(
+                                    field -> field.placeholder, Function.identity()));
 
     private final String placeholder;
 
@@ -55,9 +54,7 @@ public enum QueryLogField {
                 BY_NAME.get(name.startsWith(">") ? name.toLowerCase(Locale.ROOT) : name));
     }
 
-    /**
- * Returns the placeholder with its braces.
- */
+    /** Returns the placeholder with its braces. */
     @Override
     public String toString() {
         return "{" + placeholder + "}";
@@ -87,7 +84,8 @@ public enum QueryLogField {
             case DNSSEC_OK -> line.append(query.dnssecOk());
             case BUFFER_SIZE -> line.append(query.udpLimit());
             case REPLY_FLAGS ->
-                    appendFlags(line, HeaderFlags.forResponse(query.flags(), exchange.reply().flags()));
+                    appendFlags(
+                            line, HeaderFlags.forResponse(query.flags(), exchange.reply().flags()));
         }
     }
 

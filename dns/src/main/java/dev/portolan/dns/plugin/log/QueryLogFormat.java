@@ -7,18 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The parsed format of a query log line. {@code {name}} inserts a field of the query or response, and {@code {/label}} inserts query metadata. Immutable.
+ * The parsed format of a query log line. {@code {name}} inserts a field of the query or response,
+ * and {@code {/label}} inserts query metadata. Immutable.
+ *
  * @param parts the literals and placeholders, with adjacent literals merged
  */
 public record QueryLogFormat(List<Part> parts) {
-    /**
- * Printed for missing or empty metadata.
- */
+    /** Printed for missing or empty metadata. */
     static final String EMPTY_VALUE = "-";
 
-    /**
- * The default format of CoreDNS.
- */
+    /** The default format of CoreDNS. */
     static final String COMMON =
             "{remote}:{port} - {>id} \"{type} {class} {name} {proto} {size} {>do} {>bufsize}\""
                     + " {rcode} {>rflags} {rsize} {duration}";
@@ -29,26 +27,18 @@ public record QueryLogFormat(List<Part> parts) {
         parts = List.copyOf(parts);
     }
 
-    /**
- * A literal or a placeholder.
- */
+    /** A literal or a placeholder. */
     public sealed interface Part {
-        /**
- * Literal text.
- */
+        /** Literal text. */
         record Text(String text) implements Part {}
 
         record Field(QueryLogField field) implements Part {}
 
-        /**
- * A placeholder for the metadata that a plugin stored under a label.
- */
+        /** A placeholder for the metadata that a plugin stored under a label. */
         record MetadataLabel(String label) implements Part {}
     }
 
-    /**
- * Parses a format. Unknown placeholders are treated as literal text.
- */
+    /** Parses a format. Unknown placeholders are treated as literal text. */
     public static QueryLogFormat parse(String format) {
         String rest = format.replace("{common}", COMMON).replace("{combined}", COMBINED);
         List<Part> parts = new ArrayList<>();
@@ -94,7 +84,8 @@ public record QueryLogFormat(List<Part> parts) {
                 case Part.Text text -> line.append(text.text());
                 case Part.Field field -> field.field().append(line, exchange);
                 case Part.MetadataLabel metadata -> {
-                    String value = exchange.request().metadata().get(metadata.label()).orElse(EMPTY_VALUE);
+                    String value =
+                            exchange.request().metadata().get(metadata.label()).orElse(EMPTY_VALUE);
                     line.append(value.isEmpty() ? EMPTY_VALUE : value);
                 }
             }

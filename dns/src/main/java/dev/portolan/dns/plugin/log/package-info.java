@@ -1,6 +1,4 @@
-/**
- * The {@code log} plugin, which writes the query log.
- */
+/** The {@code log} plugin, which writes the query log. */
 @NullMarked
 package dev.portolan.dns.plugin.log;
 

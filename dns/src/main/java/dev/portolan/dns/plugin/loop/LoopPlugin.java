@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.loop;
 
+import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.QueryMetadata;
-import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -20,7 +20,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The {@code loop} plugin: sends a probe query for a random name down the plugin chain at startup. If the probe comes back to this server more than twice, there is a forwarding loop.
+ * The {@code loop} plugin: sends a probe query for a random name down the plugin chain at startup.
+ * If the probe comes back to this server more than twice, there is a forwarding loop.
  */
 final class LoopPlugin implements Plugin {
     private static final Logger log = LoggerFactory.getLogger(LoopPlugin.class);
@@ -35,13 +36,16 @@ final class LoopPlugin implements Plugin {
     private final AtomicInteger probesSeen = new AtomicInteger();
     private volatile boolean probingDone;
     private volatile QueryHandler downstream =
-            request -> Reply.failure(ResponseCode.SERVFAIL, "loop", "the plugin chain is not initialized");
+            request ->
+                    Reply.failure(
+                            ResponseCode.SERVFAIL, "loop", "the plugin chain is not initialized");
 
     /**
- * Creates the plugin.
- * @param probeName the random name to query
- * @param retryInterval the delay between attempts to reach an upstream
- */
+     * Creates the plugin.
+     *
+     * @param probeName the random name to query
+     * @param retryInterval the delay between attempts to reach an upstream
+     */
     LoopPlugin(DomainName zone, DomainName probeName, Duration retryInterval) {
         this.zone = zone;
         this.probe = Query.of(probeName, RecordType.HINFO);
@@ -58,9 +62,7 @@ final class LoopPlugin implements Plugin {
         downstream = next;
     }
 
-    /**
- * Returns true once a loop has been detected. The state is never reset.
- */
+    /** Returns true once a loop has been detected. The state is never reset. */
     boolean isLooping() {
         return probesSeen.get() > MAX_PROBES_SEEN;
     }
@@ -86,9 +88,7 @@ final class LoopPlugin implements Plugin {
                 : next.handle(request);
     }
 
-    /**
- * Starts probing in the background. Closing the result cancels the remaining attempts.
- */
+    /** Starts probing in the background. Closing the result cancels the remaining attempts. */
     AutoCloseable start() {
         Thread thread = Thread.ofVirtual().name("dns-loop").start(this::sendProbes);
         return thread::interrupt;
@@ -96,10 +96,19 @@ final class LoopPlugin implements Plugin {
 
     private void sendProbes() {
         var connectionInfo = new Request.ConnectionInfo(LOOPBACK, LOOPBACK, DnsTransport.UDP, "");
-        var request = new Request(probe, connectionInfo, zone, new QueryMetadata(), 0, Request.InternalResolver.REFUSE_ALL);
+        var request =
+                new Request(
+                        probe,
+                        connectionInfo,
+                        zone,
+                        new QueryMetadata(),
+                        0,
+                        Request.InternalResolver.REFUSE_ALL);
         try {
             int code = ResponseCode.SERVFAIL;
-            for (int i = 0; i < MAX_ATTEMPTS && code == ResponseCode.SERVFAIL && !isLooping(); i++) {
+            for (int i = 0;
+                    i < MAX_ATTEMPTS && code == ResponseCode.SERVFAIL && !isLooping();
+                    i++) {
                 code = downstream.handle(request).code();
                 Thread.sleep(retryInterval);
             }

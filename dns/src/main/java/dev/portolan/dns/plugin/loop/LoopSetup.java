@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Parses the Corefile directive {@code loop}. A server block with a forwarding loop refuses queries and reports not ready; unlike in CoreDNS, the process keeps running.
+ * Parses the Corefile directive {@code loop}. A server block with a forwarding loop refuses queries
+ * and reports not ready; unlike in CoreDNS, the process keeps running.
  */
 public final class LoopSetup implements PluginSetup {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
@@ -31,7 +32,10 @@ public final class LoopSetup implements PluginSetup {
         DomainName zone = input.blockZones().getFirst();
         RandomGenerator random = input.services().random();
         var plugin =
-                new LoopPlugin(zone, DomainName.below(zone, randomLabel(random), randomLabel(random)), RETRY_INTERVAL);
+                new LoopPlugin(
+                        zone,
+                        DomainName.below(zone, randomLabel(random), randomLabel(random)),
+                        RETRY_INTERVAL);
         input.context().addTask(plugin::start);
         input.context().configureBlock(options -> options.enabledWhile(() -> !plugin.isLooping()));
         input.context().readyWhen(name(), () -> !plugin.isLooping());

@@ -1,6 +1,4 @@
-/**
- * The {@code loop} plugin, which detects forwarding loops.
- */
+/** The {@code loop} plugin, which detects forwarding loops. */
 @NullMarked
 package dev.portolan.dns.plugin.loop;
 

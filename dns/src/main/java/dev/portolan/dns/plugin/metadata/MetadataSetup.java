@@ -8,7 +8,8 @@ import dev.portolan.dns.plugin.SetupInput;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code metadata [ZONES...]}, which enables query metadata for these zones.
+ * Parses the Corefile directive {@code metadata [ZONES...]}, which enables query metadata for these
+ * zones.
  */
 public final class MetadataSetup implements PluginSetup {
     @Override

@@ -1,6 +1,4 @@
-/**
- * The {@code metadata} plugin, which lets other plugins attach labeled values to a query.
- */
+/** The {@code metadata} plugin, which lets other plugins attach labeled values to a query. */
 @NullMarked
 package dev.portolan.dns.plugin.metadata;
 

@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.minimal;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.ReplyKind;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.SetupInput;
@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets up the {@code minimal} plugin, which strips the authority and additional sections from positive responses.
+ * Sets up the {@code minimal} plugin, which strips the authority and additional sections from
+ * positive responses.
  */
 public final class MinimalSetup implements PluginSetup {
     @Override

@@ -1,5 +1,6 @@
 /**
- * The {@code minimal} plugin, which strips the authority and additional sections from positive responses.
+ * The {@code minimal} plugin, which strips the authority and additional sections from positive
+ * responses.
  */
 @NullMarked
 package dev.portolan.dns.plugin.minimal;

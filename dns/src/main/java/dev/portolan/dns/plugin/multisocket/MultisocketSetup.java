@@ -8,7 +8,8 @@ import dev.portolan.dns.plugin.SetupInput;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code multisocket [N]}, which sets the number of UDP sockets per address. The default is one per CPU.
+ * Parses the Corefile directive {@code multisocket [N]}, which sets the number of UDP sockets per
+ * address. The default is one per CPU.
  */
 public final class MultisocketSetup implements PluginSetup {
     private static final int MAX_SOCKETS = 1024;

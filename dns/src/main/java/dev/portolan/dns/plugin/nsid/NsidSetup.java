@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.nsid;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.LocalHostName;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.EdnsOption;
@@ -15,7 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Sets up {@code nsid [DATA...]}, which adds the name server identifier to a response if the query requests it (RFC 5001).
+ * Sets up {@code nsid [DATA...]}, which adds the name server identifier to a response if the query
+ * requests it (RFC 5001).
  */
 public final class NsidSetup implements PluginSetup {
     @Override
@@ -30,7 +31,9 @@ public final class NsidSetup implements PluginSetup {
             throw directive.wrongArguments();
         }
         String data =
-                directive.args().isEmpty() ? LocalHostName.get() : String.join(" ", directive.argValues());
+                directive.args().isEmpty()
+                        ? LocalHostName.get()
+                        : String.join(" ", directive.argValues());
         return Optional.of(new NsidPlugin(data));
     }
 

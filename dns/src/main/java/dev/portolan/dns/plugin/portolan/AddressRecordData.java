@@ -6,9 +6,7 @@ import dev.portolan.dns.wire.ResourceRecord;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/**
- * An IP address in wire format: the RDATA of an A or AAAA record.
- */
+/** An IP address in wire format: the RDATA of an A or AAAA record. */
 final class AddressRecordData {
     private final byte[] bytes;
 
@@ -17,16 +15,15 @@ final class AddressRecordData {
     }
 
     /**
- * Wraps an address without copying it.
- * @param bytes 4 or 16 bytes, which the caller must not modify afterwards
- */
+     * Wraps an address without copying it.
+     *
+     * @param bytes 4 or 16 bytes, which the caller must not modify afterwards
+     */
     static AddressRecordData of(byte[] bytes) {
         return new AddressRecordData(bytes);
     }
 
-    /**
- * Parses an IP literal, or returns empty if the text is not one.
- */
+    /** Parses an IP literal, or returns empty if the text is not one. */
     static Optional<AddressRecordData> parse(String text) {
         try {
             return Optional.of(new AddressRecordData(InetAddress.ofLiteral(text).getAddress()));
@@ -35,9 +32,7 @@ final class AddressRecordData {
         }
     }
 
-    /**
- * Returns the length in bytes: 4 or 16.
- */
+    /** Returns the length in bytes: 4 or 16. */
     int length() {
         return bytes.length;
     }

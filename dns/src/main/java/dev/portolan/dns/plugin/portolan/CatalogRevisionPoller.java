@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Polls the catalog revision once per second and reports the zones as changed when it advances, so that secondaries receive a NOTIFY.
+ * Polls the catalog revision once per second and reports the zones as changed when it advances, so
+ * that secondaries receive a NOTIFY.
  */
 final class CatalogRevisionPoller {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -20,18 +21,20 @@ final class CatalogRevisionPoller {
     private final ZoneChangeNotifier notifier;
     private Revision notifiedRevision = Revision.ZERO;
 
-    private CatalogRevisionPoller(CatalogSource source, List<DomainName> zones, ZoneChangeNotifier notifier) {
+    private CatalogRevisionPoller(
+            CatalogSource source, List<DomainName> zones, ZoneChangeNotifier notifier) {
         this.source = source;
         this.zones = List.copyOf(zones);
         this.notifier = notifier;
     }
 
-    /**
- * Starts polling until the result is closed.
- */
-    static AutoCloseable start(CatalogSource source, List<DomainName> zones, ZoneChangeNotifier notifier) {
+    /** Starts polling until the result is closed. */
+    static AutoCloseable start(
+            CatalogSource source, List<DomainName> zones, ZoneChangeNotifier notifier) {
         return PeriodicPluginTask.every(
-                POLL_INTERVAL, "dns-catalog-watch", new CatalogRevisionPoller(source, zones, notifier)::poll);
+                POLL_INTERVAL,
+                "dns-catalog-watch",
+                new CatalogRevisionPoller(source, zones, notifier)::poll);
     }
 
     private void poll() {

@@ -13,6 +13,7 @@ import java.util.List;
 
 /**
  * Builds the positive, negative and SERVFAIL responses of a cluster set zone.
+ *
  * @param revision the catalog revision, used as the SOA serial
  */
 record ClusterSetReplies(String pluginName, int ttlSeconds, Revision revision) {
@@ -41,16 +42,19 @@ record ClusterSetReplies(String pluginName, int ttlSeconds, Revision revision) {
     }
 
     Reply noData(Query query, DomainName zone) {
-        return Reply.negative(pluginName, ResponseCode.NOERROR, soa(query, zone)).forThisClientOnly();
+        return Reply.negative(pluginName, ResponseCode.NOERROR, soa(query, zone))
+                .forThisClientOnly();
     }
 
     Reply nxDomain(Query query, DomainName zone) {
-        return Reply.negative(pluginName, ResponseCode.NXDOMAIN, soa(query, zone)).forThisClientOnly();
+        return Reply.negative(pluginName, ResponseCode.NXDOMAIN, soa(query, zone))
+                .forThisClientOnly();
     }
 
     /**
- * Returns the zone's SOA record. The serial is the catalog revision, so it is the same on every node and never decreases.
- */
+     * Returns the zone's SOA record. The serial is the catalog revision, so it is the same on every
+     * node and never decreases.
+     */
     ResourceRecord soa(Query query, DomainName zone) {
         DomainName owner = query.name().suffixLike(zone);
         long recordTtl = Math.min(ttlSeconds, MAX_SOA_TTL_SECONDS);

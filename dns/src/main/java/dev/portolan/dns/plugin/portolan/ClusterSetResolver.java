@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.client.ClientLocation;
-import dev.portolan.discovery.service.ClusterEndpoint;
-import dev.portolan.discovery.routing.ExporterSelector;
-import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.client.ClientLocation;
+import dev.portolan.discovery.routing.ExporterSelector;
+import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.discovery.service.ClusterEndpoint;
+import dev.portolan.discovery.service.ImportedService;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.corefile.ReverseZones;
 import dev.portolan.dns.wire.DomainName;
@@ -24,10 +24,13 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Answers queries in a cluster set zone from one revision of the service catalog. Follows the DNS specification of KEP-1645 (version 1.0.0), and CoreDNS where that is silent.
- * 
- * <p>An answer depends only on the catalog and the client's location, except during slow start and with {@code policy room}. Then each query draws a random <i>turn</i> from 0 to 9, which splits traffic between member clusters. The records of a service are cached until it changes.
- * 
+ * Answers queries in a cluster set zone from one revision of the service catalog. Follows the DNS
+ * specification of KEP-1645 (version 1.0.0), and CoreDNS where that is silent.
+ *
+ * <p>An answer depends only on the catalog and the client's location, except during slow start and
+ * with {@code policy room}. Then each query draws a random <i>turn</i> from 0 to 9, which splits
+ * traffic between member clusters. The records of a service are cached until it changes.
+ *
  * <pre>
  * dns-version.ZONE                            TXT
  * SERVICE.NAMESPACE.svc.ZONE                  A, AAAA, SRV
@@ -40,14 +43,10 @@ import java.util.random.RandomGenerator;
 final class ClusterSetResolver {
     private static final int LIGHTHOUSE_WEIGHT = 50;
 
-    /**
- * The limit on endpoints times ports, three times as many records as fit into a message.
- */
+    /** The limit on endpoints times ports, three times as many records as fit into a message. */
     private static final int MAX_SRV_RECORDS = 10_000;
 
-    /**
- * The query types that Submariner's Lighthouse supports. All others get NOTIMP.
- */
+    /** The query types that Submariner's Lighthouse supports. All others get NOTIMP. */
     private static final Set<Integer> LIGHTHOUSE_TYPES =
             Set.of(RecordType.A, RecordType.AAAA, RecordType.SRV);
 
@@ -81,8 +80,9 @@ final class ClusterSetResolver {
     }
 
     /**
- * Returns a resolver for another catalog. The record cache is reused if both catalogs come from the same watch and have the same member cluster state.
- */
+     * Returns a resolver for another catalog. The record cache is reused if both catalogs come from
+     * the same watch and have the same member cluster state.
+     */
     ClusterSetResolver withCatalog(ServiceCatalog next) {
         return new ClusterSetResolver(
                 settings,
@@ -104,17 +104,18 @@ final class ClusterSetResolver {
         return catalog;
     }
 
-    /**
- * Returns true if answers depend on a random draw, and therefore must not be cached.
- */
+    /** Returns true if answers depend on a random draw, and therefore must not be cached. */
     boolean isRandomized() {
         return catalog.isSlowStartActive() || settings.answerOptions().policy().dependsOnSlot();
     }
 
     /**
- * Returns the conditions under which the response cache may reuse a response. An NXDOMAIN stays valid while unrelated services change, so its SOA serial may lag.
- * @param isStale whether the response is marked as stale; such a response quotes the revision, so any change invalidates it
- */
+     * Returns the conditions under which the response cache may reuse a response. An NXDOMAIN stays
+     * valid while unrelated services change, so its SOA serial may lag.
+     *
+     * @param isStale whether the response is marked as stale; such a response quotes the revision,
+     *     so any change invalidates it
+     */
     ResponseValidity validityOf(
             Query query,
             DomainName zone,
@@ -126,12 +127,11 @@ final class ClusterSetResolver {
                 isStale || labels.size() < 3 || PortolanPluginSettings.isReverse(zone)
                         ? ResponseValidity.ALL_PARTITIONS
                         : ServiceCatalog.bucketOf(ServiceName.of(labels.get(1), labels.get(2)));
-        return new ResponseValidity(plugin, cache, partition, catalog.revision().value(), isStale, client);
+        return new ResponseValidity(
+                plugin, cache, partition, catalog.revision().value(), isStale, client);
     }
 
-    /**
- * Returns true if the catalog data behind a cached response has not changed.
- */
+    /** Returns true if the catalog data behind a cached response has not changed. */
     @SuppressWarnings("ReferenceEquality") // a new cache instance invalidates all responses
     boolean isStillValid(ResponseValidity validity) {
         return validity.cache() == cache
@@ -152,7 +152,8 @@ final class ClusterSetResolver {
                     : replies.noData(query, zone);
         }
         return switch (labels.size()) {
-            case 0, 1, 2 -> new UpperZoneResolver(settings, catalog, replies).answer(query, zone, labels);
+            case 0, 1, 2 ->
+                    new UpperZoneResolver(settings, catalog, replies).answer(query, zone, labels);
             default ->
                     settings.answerOptions().whyEnabled()
                                     && labels.size() == 4
@@ -163,9 +164,11 @@ final class ClusterSetResolver {
     }
 
     /**
- * Returns true if names exist below {@code _PROTOCOL.SERVICE.NAMESPACE.svc} or {@code CLUSTER.SERVICE.NAMESPACE.svc}.
- * @param labels the four labels, in lower case
- */
+     * Returns true if names exist below {@code _PROTOCOL.SERVICE.NAMESPACE.svc} or {@code
+     * CLUSTER.SERVICE.NAMESPACE.svc}.
+     *
+     * @param labels the four labels, in lower case
+     */
     boolean hasDescendants(List<String> labels) {
         if (!labels.getLast().equals("svc")) {
             return false;
@@ -180,7 +183,8 @@ final class ClusterSetResolver {
                                                         .equalsIgnoreCase(first.substring(1)))
                                 : settings.servesEndpoints()
                                         && service.exporters().stream()
-                                                .filter(exporter -> exporter.cluster().value().equals(first))
+                                                .filter(exporter ->
+                                                        exporter.cluster().value().equals(first))
                                                 .anyMatch(exporter ->
                                                         !ServiceCatalog.readyEndpoints(exporter)
                                                                 .isEmpty()))
@@ -188,8 +192,9 @@ final class ClusterSetResolver {
     }
 
     /**
- * Answers a {@code _why} query with one TXT record per exporting member cluster, in order of preference for this client.
- */
+     * Answers a {@code _why} query with one TXT record per exporting member cluster, in order of
+     * preference for this client.
+     */
     private Reply answerWhy(
             Query query, DomainName zone, List<String> labels, ClientLocation client) {
         Optional<ImportedService> service =
@@ -204,7 +209,8 @@ final class ClusterSetResolver {
         }
         List<ResourceRecord> reasons = new ArrayList<>();
         for (ExporterSelector.Candidate candidate :
-                catalog.candidates(service.get(), client, preference(RoutingPreference.LAST_SLOT))) {
+                catalog.candidates(
+                        service.get(), client, preference(RoutingPreference.LAST_SLOT))) {
             reasons.add(
                     ResourceRecord.txt(
                             query.name(),
@@ -269,30 +275,38 @@ final class ClusterSetResolver {
         return switch (serviceSubset) {
             case ServiceSubset.All _ -> records;
             case ServiceSubset.Port port -> selectPort(port, records);
-            case ServiceSubset.SingleEndpoint chosen -> records.withEndpoint(chosen.label(), chosen.member());
+            case ServiceSubset.SingleEndpoint chosen ->
+                    records.withEndpoint(chosen.label(), chosen.member());
             case ServiceSubset.SingleMember chosen -> records.withMember(chosen.member());
-            case ServiceSubset.MemberPort chosen -> selectPort(chosen.port(), records.withMember(chosen.member()));
+            case ServiceSubset.MemberPort chosen ->
+                    selectPort(chosen.port(), records.withMember(chosen.member()));
         };
     }
 
     /**
- * Narrows the records to one port. With the Lighthouse schema, an unknown port yields NODATA instead of NXDOMAIN.
- */
+     * Narrows the records to one port. With the Lighthouse schema, an unknown port yields NODATA
+     * instead of NXDOMAIN.
+     */
     private ResolvedService selectPort(ServiceSubset.Port port, ResolvedService records) {
         ResolvedService filtered = records.withPort(port.name(), port.protocol());
-        return settings.schema() == NamingSchema.LIGHTHOUSE && records.exists() ? filtered.markExisting() : filtered;
+        return settings.schema() == NamingSchema.LIGHTHOUSE && records.exists()
+                ? filtered.markExisting()
+                : filtered;
     }
 
     Optional<ResolvedService> resolveRecords(ServiceName name, ClientLocation client, int turn) {
         return catalog.resolve(name, client, preference(turn))
                 .map(answer -> ResolvedService.of(answer, settings.servesEndpoints()))
                 .map(records ->
-                        settings.schema() == NamingSchema.LIGHTHOUSE ? records.forLighthouse() : records)
+                        settings.schema() == NamingSchema.LIGHTHOUSE
+                                ? records.forLighthouse()
+                                : records)
                 .map(records -> records.limit(settings.answerOptions().maxAnswers()));
     }
 
     private RoutingPreference preference(int turn) {
-        return new RoutingPreference(settings.answerOptions().spillPercent(), turn, settings.answerOptions().policy());
+        return new RoutingPreference(
+                settings.answerOptions().spillPercent(), turn, settings.answerOptions().policy());
     }
 
     private Reply answerAddresses(Query query, DomainName zone, ResolvedService records) {
@@ -307,8 +321,10 @@ final class ClusterSetResolver {
     }
 
     /**
- * Answers with one SRV record per distinct target and port. Nearer member clusters get a lower priority value, and all weights are equal. The targets' addresses go into the additional section.
- */
+     * Answers with one SRV record per distinct target and port. Nearer member clusters get a lower
+     * priority value, and all weights are equal. The targets' addresses go into the additional
+     * section.
+     */
     private Reply answerSrv(Query query, DomainName zone, ResolvedService records) {
         DomainName service =
                 DomainName.below(
@@ -372,7 +388,10 @@ final class ClusterSetResolver {
         for (ServiceCatalog.PtrTarget ptrTarget : pointers) {
             answers.add(
                     ResourceRecord.name(
-                            query.name(), RecordType.PTR, settings.ttlSeconds(), ptrTarget(ptrTarget)));
+                            query.name(),
+                            RecordType.PTR,
+                            settings.ttlSeconds(),
+                            ptrTarget(ptrTarget)));
         }
         return replies.answer(answers, List.of());
     }

@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.portolan;
 
 import dev.portolan.discovery.client.ClientLocation;
-import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.file.ZoneTransferResponder;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Serves AXFR and IXFR for cluster set zones. Each secondary receives the zone as clients at its location see it. Versions are built on demand and retained, so that the next transfer can be incremental. Thread-safe.
+ * Serves AXFR and IXFR for cluster set zones. Each secondary receives the zone as clients at its
+ * location see it. Versions are built on demand and retained, so that the next transfer can be
+ * incremental. Thread-safe.
  */
 final class ClusterSetTransfers {
     private final ZoneTransferResponder replies;
@@ -27,22 +29,26 @@ final class ClusterSetTransfers {
         this.replies = new ZoneTransferResponder(pluginName);
     }
 
-    Reply reply(Request request, DomainName zone, ClusterSetResolver resolver, ClientLocation client) {
+    Reply reply(
+            Request request, DomainName zone, ClusterSetResolver resolver, ClientLocation client) {
         if (PortolanPluginSettings.isReverse(zone) || !replies.isAllowed(request, zone)) {
             return replies.refused();
         }
         if (request.transport() == DnsTransport.UDP) {
             // Building the zone would stall other UDP queries, so answer with the SOA only.
-            return resolver.answer(request.query().withQuestion(zone, RecordType.SOA), zone, client);
+            return resolver.answer(
+                    request.query().withQuestion(zone, RecordType.SOA), zone, client);
         }
         return replies.respond(
                 request,
                 zonesByView.compute(
-                        new View(zone, client), (view, previous) -> refresh(view, previous, resolver)));
+                        new View(zone, client),
+                        (view, previous) -> refresh(view, previous, resolver)));
     }
 
     private static Zone refresh(View view, @Nullable Zone previous, ClusterSetResolver resolver) {
-        if (previous != null && !previous.timers().isOlderThan(resolver.catalog().revision().value())) {
+        if (previous != null
+                && !previous.timers().isOlderThan(resolver.catalog().revision().value())) {
             return previous;
         }
         Zone next = new ClusterSetZoneBuilder(resolver, view.zone(), view.client()).build();

@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.portolan;
 
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.service.ClusterEndpoint;
-import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -27,13 +27,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Builds a complete cluster set zone for a zone transfer, by resolving every name for one client location. The {@code _why} records are excluded.
+ * Builds a complete cluster set zone for a zone transfer, by resolving every name for one client
+ * location. The {@code _why} records are excluded.
  */
 record ClusterSetZoneBuilder(
-        ClusterSetResolver names, DomainName zone, ClientLocation client, int maxRecordsPerNamespace) {
+        ClusterSetResolver names,
+        DomainName zone,
+        ClientLocation client,
+        int maxRecordsPerNamespace) {
     /**
- * The record count grows with endpoints times ports, and a transfer holds all records in memory.
- */
+     * The record count grows with endpoints times ports, and a transfer holds all records in
+     * memory.
+     */
     private static final int MAX_RECORDS_PER_NAMESPACE = 500_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSetZoneBuilder.class);
@@ -62,8 +67,9 @@ record ClusterSetZoneBuilder(
     }
 
     /**
- * Adds a service, or omits it if its names are too long or it has too many records, so that the other services are still transferred.
- */
+     * Adds a service, or omits it if its names are too long or it has too many records, so that the
+     * other services are still transferred.
+     */
     private void addOrOmit(ImportedService service, List<ResourceRecord> records) {
         int sizeBefore = records.size();
         try {

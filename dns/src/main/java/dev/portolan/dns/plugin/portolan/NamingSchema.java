@@ -3,13 +3,12 @@ package dev.portolan.dns.plugin.portolan;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The naming conventions for the labels to the left of {@code SERVICE.NAMESPACE.svc}.
- */
+/** The naming conventions for the labels to the left of {@code SERVICE.NAMESPACE.svc}. */
 enum NamingSchema {
     /**
- * The schema of KEP-1645, with names for a service, its ports and its endpoints, but not for a member cluster.
- */
+     * The schema of KEP-1645, with names for a service, its ports and its endpoints, but not for a
+     * member cluster.
+     */
     MCS {
         @Override
         Optional<ServiceSubset> select(List<String> labels, boolean isSrvQuery) {
@@ -26,8 +25,10 @@ enum NamingSchema {
         }
     },
     /**
- * The schema of Submariner's Lighthouse, in which {@code CLUSTER.SERVICE} selects one member cluster. Two labels select a port in an SRV query (underscores are optional), and an endpoint otherwise.
- */
+     * The schema of Submariner's Lighthouse, in which {@code CLUSTER.SERVICE} selects one member
+     * cluster. Two labels select a port in an SRV query (underscores are optional), and an endpoint
+     * otherwise.
+     */
     LIGHTHOUSE {
         @Override
         Optional<ServiceSubset> select(List<String> labels, boolean isSrvQuery) {
@@ -52,10 +53,11 @@ enum NamingSchema {
     };
 
     /**
- * Interprets the labels to the left of the service name.
- * @param labels the labels from left to right, in lower case
- * @return the selected subset of the service, or empty if the schema has no such name
- */
+     * Interprets the labels to the left of the service name.
+     *
+     * @param labels the labels from left to right, in lower case
+     * @return the selected subset of the service, or empty if the schema has no such name
+     */
     abstract Optional<ServiceSubset> select(List<String> labels, boolean isSrvQuery);
 
     private static boolean hasUnderscore(List<String> labels) {

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.portolan;
 
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.catalog.CatalogSource;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.StaleAnswer;
 import dev.portolan.dns.plugin.file.ZoneTransferResponder;
@@ -24,9 +24,11 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The {@code portolan} plugin: serves cluster set zones, and tailors each answer to the member cluster whose networks contain the client's address.
- * 
- * <p>Until the first catalog is loaded the response is SERVFAIL, because clients would cache the NXDOMAIN of an empty zone.
+ * The {@code portolan} plugin: serves cluster set zones, and tailors each answer to the member
+ * cluster whose networks contain the client's address.
+ *
+ * <p>Until the first catalog is loaded the response is SERVFAIL, because clients would cache the
+ * NXDOMAIN of an empty zone.
  */
 final class PortolanPlugin implements Plugin {
     private final String name;
@@ -56,8 +58,8 @@ final class PortolanPlugin implements Plugin {
     }
 
     /**
- * Returns a constant, because each cacheable response carries its own {@link ResponseValidity}.
- */
+     * Returns a constant, because each cacheable response carries its own {@link ResponseValidity}.
+     */
     @Override
     public long clientCacheVersion() {
         return 0;
@@ -145,17 +147,16 @@ final class PortolanPlugin implements Plugin {
     }
 
     /**
- * Returns the scope prefix length (RFC 7871): that of the matching member cluster network, or the query's source prefix length if none matches.
- */
+     * Returns the scope prefix length (RFC 7871): that of the matching member cluster network, or
+     * the query's source prefix length if none matches.
+     */
     private static int ecsScopePrefix(ClientSubnet subnet, Optional<ClientNetworks.Match> network) {
         return subnet.isOptOut()
                 ? 0
                 : network.map(ClientNetworks.Match::prefixLength).orElse(subnet.prefixLength());
     }
 
-    /**
- * Returns true if this client would get the same response now.
- */
+    /** Returns true if this client would get the same response now. */
     boolean isStillValid(ResponseValidity validity, InetAddress client) {
         Optional<ServiceCatalog> catalog = source.current();
         return catalog.isPresent()
@@ -170,8 +171,9 @@ final class PortolanPlugin implements Plugin {
     }
 
     /**
- * Returns the resolver for a catalog. Threads may race to create one for a new catalog; the last write wins.
- */
+     * Returns the resolver for a catalog. Threads may race to create one for a new catalog; the
+     * last write wins.
+     */
     private ClusterSetResolver resolverFor(ServiceCatalog catalog) {
         ClusterSetResolver current = resolver;
         if (current.catalog() != catalog) {
@@ -181,7 +183,8 @@ final class PortolanPlugin implements Plugin {
         return current;
     }
 
-    private static Optional<DomainName> longestMatchingZone(List<DomainName> zones, DomainName name) {
+    private static Optional<DomainName> longestMatchingZone(
+            List<DomainName> zones, DomainName name) {
         DomainName best = null;
         for (DomainName zone : zones) {
             if (name.isWithin(zone) && (best == null || zone.length() > best.length())) {

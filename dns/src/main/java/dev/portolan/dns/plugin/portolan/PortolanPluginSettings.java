@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.zone.AnswerRules;
 
@@ -12,6 +12,7 @@ import java.util.Optional;
 
 /**
  * The parsed options of a {@code portolan} directive.
+ *
  * @param zones the zones to serve; reverse zones get PTR records
  * @param servesEndpoints whether endpoint names and headless services resolve
  * @param fallthrough the zones in which unknown names pass to the next plugin, or empty if disabled
@@ -28,14 +29,16 @@ record PortolanPluginSettings(
         AnswerRules rules,
         List<InetAddress> serverAddresses) {
     /**
- * The options that decide which addresses a client receives.
- * @param spillPercent the load at which a member cluster is omitted, provided that another one is available
- * @param policy the ordering and filtering of healthy member clusters
- * @param maxAnswers the maximum number of addresses in a response
- * @param ecsEnabled whether EDNS Client Subnet overrides the source address
- * @param whyEnabled whether {@code _why.SERVICE.NAMESPACE.svc} explains the selection
- * @param maxStaleness the maximum time to keep serving without confirmation from a quorum
- */
+     * The options that decide which addresses a client receives.
+     *
+     * @param spillPercent the load at which a member cluster is omitted, provided that another one
+     *     is available
+     * @param policy the ordering and filtering of healthy member clusters
+     * @param maxAnswers the maximum number of addresses in a response
+     * @param ecsEnabled whether EDNS Client Subnet overrides the source address
+     * @param whyEnabled whether {@code _why.SERVICE.NAMESPACE.svc} explains the selection
+     * @param maxStaleness the maximum time to keep serving without confirmation from a quorum
+     */
     record AnswerOptions(
             int spillPercent,
             RoutingPreference.Policy policy,
@@ -43,9 +46,7 @@ record PortolanPluginSettings(
             boolean ecsEnabled,
             boolean whyEnabled,
             Duration maxStaleness) {
-        /**
- * The default staleness limit: a stale answer is better than none.
- */
+        /** The default staleness limit: a stale answer is better than none. */
         static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
         static final AnswerOptions DEFAULT =
@@ -70,9 +71,7 @@ record PortolanPluginSettings(
         return zone.isWithin(ARPA);
     }
 
-    /**
- * Returns the first forward zone, into which PTR records point.
- */
+    /** Returns the first forward zone, into which PTR records point. */
     DomainName primaryZone() {
         return zones.stream().filter(zone -> !isReverse(zone)).findFirst().orElse(zones.getFirst());
     }

@@ -1,14 +1,14 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.discovery.catalog.ServiceCatalog;
-import dev.portolan.dns.corefile.Directive;
+import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.LocalAddresses;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import java.time.Duration;
@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code portolan [ZONES...] { ttl N; schema mcs|lighthouse; noendpoints; policy nearest [MILLISECONDS]|room; spill N; max_answers N; ecs; why; stale DURATION; fallthrough [ZONES...] }} and its alias {@code multicluster}.
+ * Parses the Corefile directive {@code portolan [ZONES...] { ttl N; schema mcs|lighthouse;
+ * noendpoints; policy nearest [MILLISECONDS]|room; spill N; max_answers N; ecs; why; stale
+ * DURATION; fallthrough [ZONES...] }} and its alias {@code multicluster}.
  */
 public final class PortolanSetup implements PluginSetup {
     private static final int DEFAULT_TTL_SECONDS = 5;
@@ -25,9 +27,10 @@ public final class PortolanSetup implements PluginSetup {
     private final String name;
 
     /**
- * Creates the setup for one of the two directive names.
- * @param name {@code portolan} or {@code multicluster}
- */
+     * Creates the setup for one of the two directive names.
+     *
+     * @param name {@code portolan} or {@code multicluster}
+     */
     public PortolanSetup(String name) {
         this.name = name;
     }
@@ -69,7 +72,8 @@ public final class PortolanSetup implements PluginSetup {
                 case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
                 case "kubeconfig" ->
                         throw line.error(
-                                "kubeconfig is not supported: services come from the control cluster; remove this line");
+                                "kubeconfig is not supported: services come from the control"
+                                        + " cluster; remove this line");
                 default -> throw directive.unknownProperty(line);
             }
         }
@@ -80,7 +84,13 @@ public final class PortolanSetup implements PluginSetup {
                         ttl,
                         servesEndpoints,
                         fallthrough,
-                        new PortolanPluginSettings.AnswerOptions(spillPercent, policy, maxAnswers, ecsEnabled, whyEnabled, maxStaleness),
+                        new PortolanPluginSettings.AnswerOptions(
+                                spillPercent,
+                                policy,
+                                maxAnswers,
+                                ecsEnabled,
+                                whyEnabled,
+                                maxStaleness),
                         input.rules(),
                         LocalAddresses.of(input.context().bindAddresses()));
         input.context().markFederated();
@@ -88,7 +98,10 @@ public final class PortolanSetup implements PluginSetup {
         input.context().readyWhen(name, () -> catalog.current().isPresent());
         List<DomainName> transferableZones =
                 zones.stream().filter(zone -> !PortolanPluginSettings.isReverse(zone)).toList();
-        input.context().addTask(() -> CatalogRevisionPoller.start(catalog, transferableZones, input.context().zoneChanges()));
+        input.context()
+                .addTask(() ->
+                        CatalogRevisionPoller.start(
+                                catalog, transferableZones, input.context().zoneChanges()));
         return Optional.of(
                 new PortolanPlugin(
                         name,
@@ -99,8 +112,9 @@ public final class PortolanSetup implements PluginSetup {
     }
 
     /**
- * Parses {@code nearest}, {@code nearest MILLISECONDS} or {@code room} (weighted by free capacity).
- */
+     * Parses {@code nearest}, {@code nearest MILLISECONDS} or {@code room} (weighted by free
+     * capacity).
+     */
     private static RoutingPreference.Policy parsePolicy(Directive line) {
         List<String> words = line.args().stream().map(CorefileToken::text).toList();
         if (words.equals(List.of("room"))) {
@@ -114,7 +128,8 @@ public final class PortolanSetup implements PluginSetup {
         }
         return words.size() == 1
                 ? RoutingPreference.Nearest.FIRST
-                : new RoutingPreference.Nearest(DirectiveArguments.integer(line.args().getLast(), 0, 60_000));
+                : new RoutingPreference.Nearest(
+                        DirectiveArguments.integer(line.args().getLast(), 0, 60_000));
     }
 
     private static boolean parseFlag(Directive line) {

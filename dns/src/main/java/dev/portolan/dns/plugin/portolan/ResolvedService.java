@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.portolan;
 
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.service.ClusterEndpoint;
-import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ServiceAnswer;
-import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.service.ServicePort;
 
@@ -18,7 +18,9 @@ import java.util.stream.Collectors;
 
 /**
  * The data from which the A, AAAA and SRV records of a service are built, for one client location.
- * @param exists false if the name yields NXDOMAIN, as a headless service without ready endpoints does
+ *
+ * @param exists false if the name yields NXDOMAIN, as a headless service without ready endpoints
+ *     does
  * @param targets the addresses, in order of preference
  * @param ports the ports for SRV records
  * @param exporters the exporting member clusters, needed to resolve endpoint and cluster names
@@ -39,11 +41,13 @@ record ResolvedService(
     }
 
     /**
- * One address of a service.
- * @param labels the endpoint or cluster labels to prepend to the service name; empty for the service itself
- * @param priority the SRV priority (RFC 2782); clients try lower values first
- * @param ports see {@link ServiceExporter#endpointPorts}
- */
+     * One address of a service.
+     *
+     * @param labels the endpoint or cluster labels to prepend to the service name; empty for the
+     *     service itself
+     * @param priority the SRV priority (RFC 2782); clients try lower values first
+     * @param ports see {@link ServiceExporter#endpointPorts}
+     */
     record Target(
             AddressRecordData address,
             List<String> labels,
@@ -75,7 +79,8 @@ record ResolvedService(
                 List<byte[]> addresses = found.bytes();
                 for (int i = 0; i < addresses.size(); i++) {
                     if (isFirstOccurrence(addresses, i)) {
-                        targets.add(new Target(AddressRecordData.of(addresses.get(i)), List.of(), 0));
+                        targets.add(
+                                new Target(AddressRecordData.of(addresses.get(i)), List.of(), 0));
                     }
                 }
             }
@@ -95,8 +100,9 @@ record ResolvedService(
     }
 
     /**
- * Detects duplicates: member clusters may share a gateway, but an RRset must not repeat a record (RFC 2181 §5).
- */
+     * Detects duplicates: member clusters may share a gateway, but an RRset must not repeat a
+     * record (RFC 2181 §5).
+     */
     private static boolean isFirstOccurrence(List<byte[]> addresses, int index) {
         for (int i = 0; i < index; i++) {
             if (Arrays.equals(addresses.get(i), addresses.get(index))) {
@@ -106,16 +112,12 @@ record ResolvedService(
         return true;
     }
 
-    /**
- * Returns a much smaller copy for caching, which still resolves the service and port names.
- */
+    /** Returns a much smaller copy for caching, which still resolves the service and port names. */
     ResolvedService withoutExporters() {
         return new ResolvedService(name, type, exists, targets, ports, List.of());
     }
 
-    /**
- * Returns a copy with only the most preferred targets.
- */
+    /** Returns a copy with only the most preferred targets. */
     ResolvedService limit(int maxTargets) {
         return targets.size() <= maxTargets
                 ? this
@@ -124,8 +126,9 @@ record ResolvedService(
     }
 
     /**
- * Applies Lighthouse semantics: a ClusterSetIP service has one address and only the ports that all exporters share, and a service exists even without ready endpoints.
- */
+     * Applies Lighthouse semantics: a ClusterSetIP service has one address and only the ports that
+     * all exporters share, and a service exists even without ready endpoints.
+     */
     ResolvedService forLighthouse() {
         if (type == ImportType.HEADLESS) {
             return markExisting();
@@ -133,21 +136,21 @@ record ResolvedService(
         List<ServicePort> shared =
                 ports.stream()
                         .filter(port ->
-                                exporters.stream().allMatch(exporter -> exporter.ports().contains(port)))
+                                exporters.stream()
+                                        .allMatch(exporter -> exporter.ports().contains(port)))
                         .toList();
         return new ResolvedService(name, type, true, targets, shared, exporters).limit(1);
     }
 
-    /**
- * Returns a copy that yields NODATA instead of NXDOMAIN if it has no records.
- */
+    /** Returns a copy that yields NODATA instead of NXDOMAIN if it has no records. */
     ResolvedService markExisting() {
         return new ResolvedService(name, type, true, targets, ports, exporters);
     }
 
     /**
- * Narrows the records to one member cluster. Health is ignored because the client named the cluster explicitly.
- */
+     * Narrows the records to one member cluster. Health is ignored because the client named the
+     * cluster explicitly.
+     */
     ResolvedService withMember(String member) {
         List<Target> matching = new ArrayList<>();
         List<ServicePort> memberPorts = new ArrayList<>();
@@ -168,9 +171,7 @@ record ResolvedService(
         return new ResolvedService(name, type, found, matching, memberPorts, List.of());
     }
 
-    /**
- * Narrows the records to one named port.
- */
+    /** Narrows the records to one named port. */
     ResolvedService withPort(String portName, String protocol) {
         List<ServicePort> matching =
                 ports.stream()
@@ -183,8 +184,9 @@ record ResolvedService(
     }
 
     /**
- * Narrows the records to the ready endpoints with a given label in one member cluster. Also applies to ClusterSetIP services.
- */
+     * Narrows the records to the ready endpoints with a given label in one member cluster. Also
+     * applies to ClusterSetIP services.
+     */
     ResolvedService withEndpoint(String label, String cluster) {
         List<Target> matching = new ArrayList<>();
         for (ServiceExporter exporter : exporters) {

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.service.ServiceName;
 
 import org.jspecify.annotations.Nullable;
@@ -13,14 +13,17 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
- * A cache of service records, keyed by service, client location and random turn. An entry stays valid when other services change. Four-way set-associative, and bounded in entries and bytes. Thread-safe.
+ * A cache of service records, keyed by service, client location and random turn. An entry stays
+ * valid when other services change. Four-way set-associative, and bounded in entries and bytes.
+ * Thread-safe.
  */
 final class ServiceRecordCache {
     private static final int CAPACITY = 1 << 16;
     private static final int WAYS = 4;
     private static final long MAX_BYTES = 64L << 20;
 
-    private final AtomicReferenceArray<@Nullable Entry> entries = new AtomicReferenceArray<>(CAPACITY);
+    private final AtomicReferenceArray<@Nullable Entry> entries =
+            new AtomicReferenceArray<>(CAPACITY);
 
     private final AtomicLong usedBytes = new AtomicLong();
     private final AtomicInteger nextToEvict = new AtomicInteger();
@@ -34,9 +37,7 @@ final class ServiceRecordCache {
         private final long serviceRevision;
         private final ResolvedService records;
 
-        /**
- * The catalog revision at which this entry was last validated.
- */
+        /** The catalog revision at which this entry was last validated. */
         private volatile long validatedRevision;
 
         Entry(
@@ -58,13 +59,17 @@ final class ServiceRecordCache {
         }
 
         boolean hasKey(int keyHash, ServiceName name, ClientLocation location, int keyTurn) {
-            return hash == keyHash && turn == keyTurn && service.equals(name) && client.equals(location);
+            return hash == keyHash
+                    && turn == keyTurn
+                    && service.equals(name)
+                    && client.equals(location);
         }
 
         /**
- * Returns true if the service has not changed since the entry was created.
- * @param name the query's instance of the service name, which is already in the CPU cache
- */
+         * Returns true if the service has not changed since the entry was created.
+         *
+         * @param name the query's instance of the service name, which is already in the CPU cache
+         */
         boolean isValid(ServiceName name, ServiceCatalog catalog) {
             if (catalog.isUnchangedSince(name, validatedRevision)) {
                 return true;
@@ -78,11 +83,15 @@ final class ServiceRecordCache {
     }
 
     /**
- * Returns the cached records, computing them on a miss.
- * @param turn the query's random draw, see {@link dev.portolan.discovery.routing.RoutingPreference#slot}
- * @param catalog the current catalog; all catalogs used with one cache must satisfy {@link ServiceCatalog#isCacheCompatibleWith}
- * @param loader computes the records; an empty result means an unknown service and is not cached
- */
+     * Returns the cached records, computing them on a miss.
+     *
+     * @param turn the query's random draw, see {@link
+     *     dev.portolan.discovery.routing.RoutingPreference#slot}
+     * @param catalog the current catalog; all catalogs used with one cache must satisfy {@link
+     *     ServiceCatalog#isCacheCompatibleWith}
+     * @param loader computes the records; an empty result means an unknown service and is not
+     *     cached
+     */
     Optional<ResolvedService> getOrCompute(
             ServiceName name,
             ClientLocation client,
@@ -140,9 +149,7 @@ final class ServiceRecordCache {
         }
     }
 
-    /**
- * Applies the MurmurHash3 finalizer, so that similar names spread over the whole table.
- */
+    /** Applies the MurmurHash3 finalizer, so that similar names spread over the whole table. */
     private static int mix(int hash) {
         int mixed = (hash ^ (hash >>> 16)) * 0x85EBCA6B;
         mixed = (mixed ^ (mixed >>> 13)) * 0xC2B2AE35;

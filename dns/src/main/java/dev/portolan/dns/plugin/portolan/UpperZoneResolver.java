@@ -12,22 +12,25 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Answers for the names of a cluster set zone that lie above the services: the apex and the two levels below it.
- * 
+ * Answers for the names of a cluster set zone that lie above the services: the apex and the two
+ * levels below it.
+ *
  * <pre>
  * ZONE              NS, with glue
  * dns-version.ZONE  TXT
  * ns.dns.ZONE       A, AAAA of this server
  * </pre>
  */
-record UpperZoneResolver(PortolanPluginSettings settings, ServiceCatalog catalog, ClusterSetReplies replies) {
+record UpperZoneResolver(
+        PortolanPluginSettings settings, ServiceCatalog catalog, ClusterSetReplies replies) {
     private static final String SPEC_VERSION = "1.0.0";
     private static final long VERSION_TTL_SECONDS = 28_800;
 
     /**
- * Answers a query.
- * @param labels at most two labels below the zone, from right to left
- */
+     * Answers a query.
+     *
+     * @param labels at most two labels below the zone, from right to left
+     */
     Reply answer(Query query, DomainName zone, List<String> labels) {
         return switch (labels.size()) {
             case 0 -> answerApex(query, zone);
@@ -46,7 +49,8 @@ record UpperZoneResolver(PortolanPluginSettings settings, ServiceCatalog catalog
                                             RecordType.NS,
                                             settings.ttlSeconds(),
                                             ClusterSetReplies.nameServer(query, zone))),
-                            serverAddressRecords(ClusterSetReplies.nameServer(query, zone), _ -> true));
+                            serverAddressRecords(
+                                    ClusterSetReplies.nameServer(query, zone), _ -> true));
             case RecordType.TXT -> replies.nxDomain(query, zone);
             default -> replies.noData(query, zone);
         };
@@ -79,9 +83,11 @@ record UpperZoneResolver(PortolanPluginSettings settings, ServiceCatalog catalog
         return exists ? replies.noData(query, zone) : replies.nxDomain(query, zone);
     }
 
-    private List<ResourceRecord> serverAddressRecords(DomainName name, Predicate<ResourceRecord> filter) {
+    private List<ResourceRecord> serverAddressRecords(
+            DomainName name, Predicate<ResourceRecord> filter) {
         return settings.serverAddresses().stream()
-                .map(address -> ResourceRecord.address(name, settings.ttlSeconds(), address.getAddress()))
+                .map(address ->
+                        ResourceRecord.address(name, settings.ttlSeconds(), address.getAddress()))
                 .filter(filter)
                 .toList();
     }

@@ -6,7 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Derives the {@code coredns_forward_*} metrics, which CoreDNS had until 1.11, from their {@code coredns_proxy_*} replacement. Dashboards still query the old names.
+ * Derives the {@code coredns_forward_*} metrics, which CoreDNS had until 1.11, from their {@code
+ * coredns_proxy_*} replacement. Dashboards still query the old names.
  */
 final class LegacyForwardMetrics {
     private static final Pattern PROXY_DURATION_SAMPLE =
@@ -18,9 +19,10 @@ final class LegacyForwardMetrics {
     private LegacyForwardMetrics() {}
 
     /**
- * Returns a scrape with the legacy samples appended.
- * @param exposition a scrape in the Prometheus text format
- */
+     * Returns a scrape with the legacy samples appended.
+     *
+     * @param exposition a scrape in the Prometheus text format
+     */
     static String appendTo(String exposition) {
         var requests = new TreeMap<String, Double>();
         var durations = new StringBuilder();

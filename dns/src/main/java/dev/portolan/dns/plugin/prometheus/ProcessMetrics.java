@@ -21,18 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * The process, build and configuration metrics that CoreDNS dashboards expect.
- */
+/** The process, build and configuration metrics that CoreDNS dashboards expect. */
 final class ProcessMetrics {
     private static final Path PROC_STATUS = Path.of("/proc/self/status");
     private static final String RSS_PREFIX = "VmRSS:";
 
     private ProcessMetrics() {}
 
-    /**
- * Registers the standard {@code process_*} metrics.
- */
+    /** Registers the standard {@code process_*} metrics. */
     static void registerProcessMetrics(MeterRegistry registry) {
         var system =
                 ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class);
@@ -58,7 +54,8 @@ final class ProcessMetrics {
                     "Maximum number of open file descriptors.",
                     unix::getMaxFileDescriptorCount);
         }
-        FunctionCounter.builder("process_cpu_seconds", system, bean -> bean.getProcessCpuTime() / 1e9)
+        FunctionCounter.builder(
+                        "process_cpu_seconds", system, bean -> bean.getProcessCpuTime() / 1e9)
                 .description("Total user and system CPU time spent in seconds.")
                 .register(registry);
         gauge(
@@ -74,8 +71,9 @@ final class ProcessMetrics {
     }
 
     /**
- * Renders {@code coredns_build_info} as text, because the registry reserves the suffix {@code _info}.
- */
+     * Renders {@code coredns_build_info} as text, because the registry reserves the suffix {@code
+     * _info}.
+     */
     static String buildInfo() {
         String version = ProcessMetrics.class.getPackage().getImplementationVersion();
         return """
@@ -87,8 +85,9 @@ final class ProcessMetrics {
     }
 
     /**
- * Renders the hash of the active Corefile, or nothing if the {@code reload} plugin is not enabled.
- */
+     * Renders the hash of the active Corefile, or nothing if the {@code reload} plugin is not
+     * enabled.
+     */
     static String versionInfo(ServerContext parts) {
         return parts.reloadSchedule().isEmpty()
                 ? ""
@@ -101,8 +100,9 @@ final class ProcessMetrics {
     }
 
     /**
- * Registers {@code coredns_plugin_enabled} for each plugin of each server block. Closing the result removes the gauges.
- */
+     * Registers {@code coredns_plugin_enabled} for each plugin of each server block. Closing the
+     * result removes the gauges.
+     */
     static AutoCloseable registerPluginGauges(List<ServedBlock> blocks, MeterRegistry registry) {
         List<Meter> meters = new ArrayList<>();
         for (ServedBlock block : blocks) {
@@ -119,8 +119,9 @@ final class ProcessMetrics {
     }
 
     /**
- * Registers JVM memory, thread and garbage collection metrics. Closing the result stops the garbage collection listener.
- */
+     * Registers JVM memory, thread and garbage collection metrics. Closing the result stops the
+     * garbage collection listener.
+     */
     static AutoCloseable registerJvmMetrics(MeterRegistry registry) {
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);

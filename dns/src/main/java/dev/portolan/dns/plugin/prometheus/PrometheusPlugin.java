@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.prometheus;
 
 import dev.portolan.dns.plugin.DnsExchange;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.RequestTimer;
 import dev.portolan.dns.wire.DomainName;
@@ -22,20 +22,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The {@code prometheus} plugin: records query metrics with CoreDNS's names and labels, so that existing dashboards and alerts keep working.
+ * The {@code prometheus} plugin: records query metrics with CoreDNS's names and labels, so that
+ * existing dashboards and alerts keep working.
  */
 final class PrometheusPlugin implements Plugin {
-    /**
- * The query types with their own label value. All others are counted as {@code other}.
- */
+    /** The query types with their own label value. All others are counted as {@code other}. */
     private static final Set<String> LABELED_TYPES =
             Set.of(
                     "A", "AAAA", "ANY", "CNAME", "DNSKEY", "DS", "HTTPS", "MX", "NAPTR", "NS",
                     "NSEC", "NSEC3", "PTR", "RRSIG", "SOA", "SRV", "SVCB", "TXT");
 
-    /**
- * CoreDNS's histogram buckets for message sizes, in bytes.
- */
+    /** CoreDNS's histogram buckets for message sizes, in bytes. */
     private static final double[] SIZE_BUCKETS = {
         100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16e3, 32e3, 48e3, 64e3
     };
@@ -53,9 +50,7 @@ final class PrometheusPlugin implements Plugin {
 
     private record ZoneMeters(Timer duration, Counter dnssecRequests) {}
 
-    /**
- * The placeholder zone of queries that matched no server block.
- */
+    /** The placeholder zone of queries that matched no server block. */
     private static final DomainName DROPPED = DomainName.parse("dropped.");
 
     private final MeterRegistry registry;
@@ -67,9 +62,10 @@ final class PrometheusPlugin implements Plugin {
     private final Map<ZoneLabels, ZoneMeters> zoneMeters = new ConcurrentHashMap<>();
 
     /**
- * Creates the plugin.
- * @param view the name of the server block's view
- */
+     * Creates the plugin.
+     *
+     * @param view the name of the server block's view
+     */
     PrometheusPlugin(MeterRegistry registry, String view) {
         this.registry = registry;
         this.view = view;
@@ -139,7 +135,8 @@ final class PrometheusPlugin implements Plugin {
                 sizes.computeIfAbsent(new SizeLabels(server, zone, protocol), this::sizeSummaries);
         size.requests().record(exchange.requestBytes());
         size.replies().record(exchange.replyBytes());
-        ZoneMeters meters = zoneMeters.computeIfAbsent(new ZoneLabels(server, zone), this::registerZoneMeters);
+        ZoneMeters meters =
+                zoneMeters.computeIfAbsent(new ZoneLabels(server, zone), this::registerZoneMeters);
         meters.duration().record(exchange.durationNanos(), TimeUnit.NANOSECONDS);
         if (request.query().dnssecOk()) {
             meters.dnssecRequests().increment();

@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.prometheus;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.ServerContext;
-import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
 import dev.portolan.dns.plugin.ServerContext.HttpContent;
+import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
@@ -15,7 +15,8 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code prometheus [ADDRESS] { runtime_metrics }} and serves {@code /metrics} in the Prometheus text format.
+ * Parses the Corefile directive {@code prometheus [ADDRESS] { runtime_metrics }} and serves {@code
+ * /metrics} in the Prometheus text format.
  */
 public final class PrometheusSetup implements PluginSetup {
     private static final int DEFAULT_PORT = 9153;
@@ -33,7 +34,8 @@ public final class PrometheusSetup implements PluginSetup {
         PrometheusMeterRegistry registry = input.services().registry();
         for (Directive line : directive.block()) {
             if (!line.keyword().equals("runtime_metrics")) {
-                throw line.error(line.keyword() + " is not available in Portolan: remove this option");
+                throw line.error(
+                        line.keyword() + " is not available in Portolan: remove this option");
             }
             if (!line.args().isEmpty()) {
                 throw line.wrongArguments();

@@ -1,6 +1,4 @@
-/**
- * The {@code prometheus} plugin, which exports query metrics under CoreDNS's metric names.
- */
+/** The {@code prometheus} plugin, which exports query metrics under CoreDNS's metric names. */
 @NullMarked
 package dev.portolan.dns.plugin.prometheus;
 

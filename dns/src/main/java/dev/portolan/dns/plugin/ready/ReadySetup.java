@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.ready;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.ServerContext;
-import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
 import dev.portolan.dns.plugin.ServerContext.HttpContent;
+import dev.portolan.dns.plugin.ServerContext.HttpEndpoint;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Parses the Corefile directive {@code ready [ADDRESS] { monitor until-ready|continuously }}. The endpoint {@code /ready} returns 200 if all plugins are ready, and otherwise 503 with the names of the unready ones.
+ * Parses the Corefile directive {@code ready [ADDRESS] { monitor until-ready|continuously }}. The
+ * endpoint {@code /ready} returns 200 if all plugins are ready, and otherwise 503 with the names of
+ * the unready ones.
  */
 public final class ReadySetup implements PluginSetup {
     private static final int DEFAULT_PORT = 8181;
@@ -40,8 +42,7 @@ public final class ReadySetup implements PluginSetup {
                     switch (line.singleArg()) {
                         case "continuously" -> true;
                         case "until-ready" -> false;
-                        default ->
-                                throw line.error("monitor must be until-ready or continuously");
+                        default -> throw line.error("monitor must be until-ready or continuously");
                     };
         }
         InetSocketAddress address =
@@ -51,11 +52,17 @@ public final class ReadySetup implements PluginSetup {
         ServerContext context = input.context();
         boolean alwaysCheck = continuously;
         AtomicBoolean wasReady = new AtomicBoolean();
-        context.addHttpEndpoint(new HttpEndpoint("ready", address, "/ready", () -> checkReadiness(context, alwaysCheck, wasReady)));
+        context.addHttpEndpoint(
+                new HttpEndpoint(
+                        "ready",
+                        address,
+                        "/ready",
+                        () -> checkReadiness(context, alwaysCheck, wasReady)));
         return Optional.empty();
     }
 
-    private static HttpContent checkReadiness(ServerContext context, boolean alwaysCheck, AtomicBoolean wasReady) {
+    private static HttpContent checkReadiness(
+            ServerContext context, boolean alwaysCheck, AtomicBoolean wasReady) {
         if (context.isStopping()) {
             return HttpContent.text(503, "stopping");
         }

@@ -1,6 +1,4 @@
-/**
- * The {@code ready} plugin, which serves an HTTP readiness endpoint.
- */
+/** The {@code ready} plugin, which serves an HTTP readiness endpoint. */
 @NullMarked
 package dev.portolan.dns.plugin.ready;
 

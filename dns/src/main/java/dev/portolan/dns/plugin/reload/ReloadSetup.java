@@ -1,17 +1,18 @@
 package dev.portolan.dns.plugin.reload;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.ServerContext.ReloadSchedule;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code reload [INTERVAL] [JITTER]}, which makes the server poll the Corefile for changes.
+ * Parses the Corefile directive {@code reload [INTERVAL] [JITTER]}, which makes the server poll the
+ * Corefile for changes.
  */
 public final class ReloadSetup implements PluginSetup {
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
@@ -31,13 +32,20 @@ public final class ReloadSetup implements PluginSetup {
             throw directive.wrongArguments();
         }
         Duration interval =
-                directive.args().isEmpty() ? DEFAULT_INTERVAL : DirectiveArguments.duration(directive.args().getFirst());
+                directive.args().isEmpty()
+                        ? DEFAULT_INTERVAL
+                        : DirectiveArguments.duration(directive.args().getFirst());
         Duration jitter =
-                directive.args().size() < 2 ? DEFAULT_JITTER : DirectiveArguments.duration(directive.args().get(1));
+                directive.args().size() < 2
+                        ? DEFAULT_JITTER
+                        : DirectiveArguments.duration(directive.args().get(1));
         interval = max(interval, MIN_INTERVAL);
         jitter = max(jitter, MIN_JITTER);
         Duration maxJitter = interval.dividedBy(2);
-        input.context().setReloadSchedule(new ReloadSchedule(interval, jitter.compareTo(maxJitter) > 0 ? maxJitter : jitter));
+        input.context()
+                .setReloadSchedule(
+                        new ReloadSchedule(
+                                interval, jitter.compareTo(maxJitter) > 0 ? maxJitter : jitter));
         return Optional.empty();
     }
 

@@ -1,6 +1,4 @@
-/**
- * The {@code reload} plugin, which reloads the Corefile when it changes.
- */
+/** The {@code reload} plugin, which reloads the Corefile when it changes. */
 @NullMarked
 package dev.portolan.dns.plugin.reload;
 

@@ -10,14 +10,13 @@ import dev.portolan.dns.wire.DomainName;
  */
 sealed interface AnswerNameMapping {
     /**
- * Returns the mapped name, or the same name if it does not match.
- * @throws IllegalArgumentException if the result is not a valid domain name
- */
+     * Returns the mapped name, or the same name if it does not match.
+     *
+     * @throws IllegalArgumentException if the result is not a valid domain name
+     */
     DomainName apply(DomainName name);
 
-    /**
- * Maps a name and all its subdomains.
- */
+    /** Maps a name and all its subdomains. */
     record Subtree(DomainName from, DomainName to) implements AnswerNameMapping {
         @Override
         public DomainName apply(DomainName name) {
@@ -25,9 +24,7 @@ sealed interface AnswerNameMapping {
         }
     }
 
-    /**
- * Replaces a textual suffix, which need not start at a label boundary.
- */
+    /** Replaces a textual suffix, which need not start at a label boundary. */
     record Suffix(String from, String to) implements AnswerNameMapping {
         @Override
         public DomainName apply(DomainName name) {

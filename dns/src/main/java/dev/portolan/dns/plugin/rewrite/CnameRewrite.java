@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code rewrite cname} rule: replaces the target of a matching CNAME, resolves the new target, and drops the records of the old one.
+ * The {@code rewrite cname} rule: replaces the target of a matching CNAME, resolves the new target,
+ * and drops the records of the old one.
  */
-record CnameRewrite(RewritePattern pattern, NameReplacement replacement) implements RewriteRule.Operation {
+record CnameRewrite(RewritePattern pattern, NameReplacement replacement)
+        implements RewriteRule.Operation {
     @Override
     public Optional<ResponseRewrite> apply(RewriteState state) {
         Request request = state.request().withQuery(state.query());
@@ -27,7 +29,9 @@ record CnameRewrite(RewritePattern pattern, NameReplacement replacement) impleme
             Optional<DomainName> target =
                     record.type() == RecordType.CNAME
                             ? record.target()
-                                    .flatMap(oldTarget -> pattern.replace(new MatchableName(oldTarget), replacement))
+                                    .flatMap(oldTarget ->
+                                            pattern.replace(
+                                                    new MatchableName(oldTarget), replacement))
                             : Optional.empty();
             if (target.isPresent()) {
                 answers.add(record.withTarget(target.get()));

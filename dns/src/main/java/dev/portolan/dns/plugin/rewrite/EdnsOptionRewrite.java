@@ -10,27 +10,21 @@ import java.util.Optional;
 
 /**
  * The {@code rewrite edns0} rule, which adds, replaces or removes one EDNS option of the query.
+ *
  * @param reverts whether the client's original option is restored in the response
  */
-record EdnsOptionRewrite(Action action, int code, EdnsOptionValue data, boolean reverts) implements RewriteRule.Operation {
+record EdnsOptionRewrite(Action action, int code, EdnsOptionValue data, boolean reverts)
+        implements RewriteRule.Operation {
     private static final Query.Edns DEFAULT_EDNS = new Query.Edns(4096, 0, false, List.of());
 
     enum Action {
-        /**
- * Adds the option or replaces an existing one.
- */
+        /** Adds the option or replaces an existing one. */
         SET,
-        /**
- * Adds the option only if it is absent.
- */
+        /** Adds the option only if it is absent. */
         APPEND,
-        /**
- * Replaces the option only if it is present.
- */
+        /** Replaces the option only if it is present. */
         REPLACE,
-        /**
- * Removes the option.
- */
+        /** Removes the option. */
         UNSET
     }
 
@@ -71,9 +65,11 @@ record EdnsOptionRewrite(Action action, int code, EdnsOptionValue data, boolean 
     }
 
     /**
- * Returns a copy in which the first option with this rule's code is replaced, or appended if absent. An empty replacement removes the option.
- */
-    private List<EdnsOption> replaceOption(List<EdnsOption> options, Optional<EdnsOption> replacement) {
+     * Returns a copy in which the first option with this rule's code is replaced, or appended if
+     * absent. An empty replacement removes the option.
+     */
+    private List<EdnsOption> replaceOption(
+            List<EdnsOption> options, Optional<EdnsOption> replacement) {
         List<EdnsOption> result = new ArrayList<>(options);
         for (int i = 0; i < result.size(); i++) {
             if (result.get(i).code() == code) {

@@ -8,18 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * The source of the data that a {@code rewrite edns0} rule puts into an EDNS option.
- */
+/** The source of the data that a {@code rewrite edns0} rule puts into an EDNS option. */
 sealed interface EdnsOptionValue {
-    /**
- * Returns the option data for a query. If the result is empty, the rule does not apply.
- */
+    /** Returns the option data for a query. If the result is empty, the rule does not apply. */
     Optional<byte[]> resolve(RewriteState state);
 
-    /**
- * Constant data.
- */
+    /** Constant data. */
     final class Fixed implements EdnsOptionValue {
         private final byte[] bytes;
 
@@ -33,9 +27,7 @@ sealed interface EdnsOptionValue {
         }
     }
 
-    /**
- * A query variable such as {@code {client_ip}}, or a metadata label such as {@code {a/b}}.
- */
+    /** A query variable such as {@code {client_ip}}, or a metadata label such as {@code {a/b}}. */
     record Variable(String name) implements EdnsOptionValue {
         private static final Map<String, Function<RewriteState, byte[]>> QUERY_VARIABLES =
                 Map.of(
@@ -48,8 +40,9 @@ sealed interface EdnsOptionValue {
                         "server_port", state -> uint16(serverAddress(state).getPort()));
 
         /**
- * Returns true if the name is a query variable or has the form of a metadata label, {@code plugin/key}.
- */
+         * Returns true if the name is a query variable or has the form of a metadata label, {@code
+         * plugin/key}.
+         */
         static boolean exists(String name) {
             int slash = name.indexOf('/');
             return QUERY_VARIABLES.containsKey(name) || (slash > 0 && slash < name.length() - 1);
@@ -80,9 +73,7 @@ sealed interface EdnsOptionValue {
         }
     }
 
-    /**
- * EDNS Client Subnet data: the client's address, truncated to a prefix (RFC 7871 §6).
- */
+    /** EDNS Client Subnet data: the client's address, truncated to a prefix (RFC 7871 §6). */
     record Subnet(int ipv4PrefixLength, int ipv6PrefixLength) implements EdnsOptionValue {
         @Override
         public Optional<byte[]> resolve(RewriteState state) {

@@ -10,7 +10,9 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Parses a {@code rewrite edns0} rule: {@code local ACTION CODE DATA}, {@code nsid ACTION} or {@code subnet ACTION BITS BITS}, each optionally followed by {@code revert}. The action {@code unset} takes neither data nor {@code revert}.
+ * Parses a {@code rewrite edns0} rule: {@code local ACTION CODE DATA}, {@code nsid ACTION} or
+ * {@code subnet ACTION BITS BITS}, each optionally followed by {@code revert}. The action {@code
+ * unset} takes neither data nor {@code revert}.
  */
 final class EdnsRuleParser {
     private static final String REVERT = "revert";
@@ -30,8 +32,10 @@ final class EdnsRuleParser {
             case "local" -> {
                 int count = unsets ? 1 : 2;
                 RewriteRuleParser.requireArgumentCount(kind, args, count, count);
-                EdnsOptionValue data = unsets ? new EdnsOptionValue.Fixed(new byte[0]) : parseValue(args.get(1));
-                yield new EdnsOptionRewrite(action, parseOptionCode(args.getFirst()), data, reverts);
+                EdnsOptionValue data =
+                        unsets ? new EdnsOptionValue.Fixed(new byte[0]) : parseValue(args.get(1));
+                yield new EdnsOptionRewrite(
+                        action, parseOptionCode(args.getFirst()), data, reverts);
             }
             case "nsid" -> {
                 RewriteRuleParser.requireArgumentCount(kind, args, 0, 0);
@@ -49,7 +53,9 @@ final class EdnsRuleParser {
                                         DirectiveArguments.integer(args.get(1), 0, 128));
                 yield new EdnsOptionRewrite(action, EdnsOption.CLIENT_SUBNET, data, reverts);
             }
-            default -> throw DirectiveArguments.error(kind, "invalid rule type \"" + kind.text() + "\"");
+            default ->
+                    throw DirectiveArguments.error(
+                            kind, "invalid rule type \"" + kind.text() + "\"");
         };
     }
 
@@ -57,12 +63,12 @@ final class EdnsRuleParser {
         return Arrays.stream(EdnsOptionRewrite.Action.values())
                 .filter(action -> action.name().equalsIgnoreCase(token.text()))
                 .findAny()
-                .orElseThrow(() -> DirectiveArguments.error(token, "invalid action: \"" + token.text() + "\""));
+                .orElseThrow(() ->
+                        DirectiveArguments.error(
+                                token, "invalid action: \"" + token.text() + "\""));
     }
 
-    /**
- * Parses a decimal code, or a hexadecimal one prefixed with {@code 0x}.
- */
+    /** Parses a decimal code, or a hexadecimal one prefixed with {@code 0x}. */
     private static int parseOptionCode(CorefileToken token) {
         try {
             int code = Integer.decode(token.text());
@@ -70,14 +76,14 @@ final class EdnsRuleParser {
                 return code;
             }
         } catch (NumberFormatException e) {
-            throw DirectiveArguments.error(token, "\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
+            throw DirectiveArguments.error(
+                    token, "\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
         }
-        throw DirectiveArguments.error(token, "\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
+        throw DirectiveArguments.error(
+                token, "\"" + token.text() + "\" is not an EDNS option code (0 to 65535)");
     }
 
-    /**
- * Parses literal text, hexadecimal bytes prefixed with {@code 0x}, or a variable in braces.
- */
+    /** Parses literal text, hexadecimal bytes prefixed with {@code 0x}, or a variable in braces. */
     private static EdnsOptionValue parseValue(CorefileToken token) {
         String text = token.text();
         if (text.startsWith("{") && text.endsWith("}")) {

@@ -5,7 +5,8 @@ import dev.portolan.dns.wire.DomainName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A domain name that rewrite patterns are matched against. The text form is computed lazily and shared by all rules.
+ * A domain name that rewrite patterns are matched against. The text form is computed lazily and
+ * shared by all rules.
  */
 final class MatchableName {
     private final DomainName name;
@@ -19,9 +20,7 @@ final class MatchableName {
         return name;
     }
 
-    /**
- * Returns the name in lower case, with the trailing dot.
- */
+    /** Returns the name in lower case, with the trailing dot. */
     String text() {
         if (text == null) {
             text = name.lowerCase();

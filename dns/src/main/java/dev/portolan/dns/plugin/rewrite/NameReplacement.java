@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The TO argument of a rewrite rule: a name that may contain placeholders such as {@code {1}} for regex capture groups.
+ * The TO argument of a rewrite rule: a name that may contain placeholders such as {@code {1}} for
+ * regex capture groups.
  */
 final class NameReplacement {
     private final String text;
@@ -17,15 +18,18 @@ final class NameReplacement {
     private final Optional<DomainName> name;
 
     /**
- * A literal or a placeholder.
- * @param group the capture group, or -1 for a literal
- */
+     * A literal or a placeholder.
+     *
+     * @param group the capture group, or -1 for a literal
+     */
     private record Part(String text, int group) {}
 
     /**
- * Parses a replacement.
- * @param groupCount the number of capture groups in the pattern; placeholders beyond it are literal text
- */
+     * Parses a replacement.
+     *
+     * @param groupCount the number of capture groups in the pattern; placeholders beyond it are
+     *     literal text
+     */
     NameReplacement(String text, int groupCount) {
         this.text = text;
         this.parts = parseParts(text, groupCount);
@@ -41,9 +45,10 @@ final class NameReplacement {
     }
 
     /**
- * Returns the unexpanded text as a domain name.
- * @throws IllegalArgumentException if the text is not a valid domain name
- */
+     * Returns the unexpanded text as a domain name.
+     *
+     * @throws IllegalArgumentException if the text is not a valid domain name
+     */
     DomainName asDomainName() {
         return name.orElseThrow(
                 () -> new IllegalArgumentException("\"" + text + "\" is not a domain name"));
@@ -53,9 +58,7 @@ final class NameReplacement {
         return text;
     }
 
-    /**
- * Returns the number of distinct capture groups that the placeholders refer to.
- */
+    /** Returns the number of distinct capture groups that the placeholders refer to. */
     static int countReferencedGroups(String name) {
         return (int)
                 parseParts(name, Integer.MAX_VALUE).stream()
@@ -81,9 +84,7 @@ final class NameReplacement {
         return parts.stream().filter(part -> !part.text().isEmpty()).toList();
     }
 
-    /**
- * Parses one to three digits, and returns -1 for anything else.
- */
+    /** Parses one to three digits, and returns -1 for anything else. */
     private static int parseGroupNumber(String digits) {
         if (digits.isEmpty() || digits.length() > 3) {
             return -1;
@@ -97,8 +98,9 @@ final class NameReplacement {
     }
 
     /**
- * Substitutes the captured text for the placeholders. An unmatched group expands to an empty string.
- */
+     * Substitutes the captured text for the placeholders. An unmatched group expands to an empty
+     * string.
+     */
     String expand(Matcher matcher) {
         var result = new StringBuilder();
         for (Part part : parts) {

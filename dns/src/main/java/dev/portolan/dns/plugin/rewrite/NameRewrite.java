@@ -8,11 +8,16 @@ import java.util.Optional;
 
 /**
  * The {@code rewrite name} rule, which replaces the query name.
- * @param restoresName whether the new name and its subdomains are mapped back to the original in the response
+ *
+ * @param restoresName whether the new name and its subdomains are mapped back to the original in
+ *     the response
  * @param answerRewrites further rewrites of the response, from the rule's {@code answer} options
  */
 record NameRewrite(
-        RewritePattern pattern, NameReplacement replacement, boolean restoresName, List<ResponseRewrite> answerRewrites)
+        RewritePattern pattern,
+        NameReplacement replacement,
+        boolean restoresName,
+        List<ResponseRewrite> answerRewrites)
         implements RewriteRule.Operation {
     @Override
     public Optional<ResponseRewrite> apply(RewriteState state) {

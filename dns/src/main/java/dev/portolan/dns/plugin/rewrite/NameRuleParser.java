@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses a {@code rewrite name [TYPE] FROM TO} rule. If TYPE is given, any number of {@code answer auto}, {@code answer name FROM TO} and {@code answer value FROM TO} options may follow. Only the first needs the keyword {@code answer}.
+ * Parses a {@code rewrite name [TYPE] FROM TO} rule. If TYPE is given, any number of {@code answer
+ * auto}, {@code answer name FROM TO} and {@code answer value FROM TO} options may follow. Only the
+ * first needs the keyword {@code answer}.
  */
 final class NameRuleParser {
     private final CorefileToken field;
@@ -47,15 +49,21 @@ final class NameRuleParser {
     }
 
     /**
- * Parses an exact rule, which always restores the original name in the response. As in CoreDNS, TO must also be a valid regular expression.
- */
+     * Parses an exact rule, which always restores the original name in the response. As in CoreDNS,
+     * TO must also be a valid regular expression.
+     */
     private RewriteRule.Operation parseExact(CorefileToken from, CorefileToken to) {
-        if (NameReplacement.countReferencedGroups(from.text()) > DirectiveArguments.pattern(to).groupCount()) {
-            throw DirectiveArguments.error(from, "\"" + from.text() + "\" must not contain capture group placeholders");
+        if (NameReplacement.countReferencedGroups(from.text())
+                > DirectiveArguments.pattern(to).groupCount()) {
+            throw DirectiveArguments.error(
+                    from, "\"" + from.text() + "\" must not contain capture group placeholders");
         }
         var pattern = new RewritePattern.Exact(RewriteRuleParser.parseDomainName(from));
         return new NameRewrite(
-                pattern, RewriteRuleParser.parseReplacement(pattern, to), true, List.copyOf(answerRewrites));
+                pattern,
+                RewriteRuleParser.parseReplacement(pattern, to),
+                true,
+                List.copyOf(answerRewrites));
     }
 
     private void parseAnswerOptions(List<CorefileToken> options) {
@@ -65,7 +73,8 @@ final class NameRuleParser {
             if (option.text().equals("answer")) {
                 position++;
             } else if (position == 0) {
-                throw DirectiveArguments.error(option, "expected \"answer\", got \"" + option.text() + "\"");
+                throw DirectiveArguments.error(
+                        option, "expected \"answer\", got \"" + option.text() + "\"");
             }
             if (position == options.size()) {
                 throw DirectiveArguments.error(option, "type missing for answer rule");
@@ -73,13 +82,12 @@ final class NameRuleParser {
             position = parseAnswerOption(options, position);
         }
         if (answerAuto && hasAnswerName) {
-            throw DirectiveArguments.error(field, "answer auto and answer name are mutually exclusive");
+            throw DirectiveArguments.error(
+                    field, "answer auto and answer name are mutually exclusive");
         }
     }
 
-    /**
- * Parses one answer option and returns the index of the next.
- */
+    /** Parses one answer option and returns the index of the next. */
     private int parseAnswerOption(List<CorefileToken> options, int position) {
         CorefileToken type = options.get(position);
         switch (type.text()) {
@@ -91,7 +99,8 @@ final class NameRuleParser {
                 answerRewrites.add(ResponseRewrite.mapOwners(parseMapping(options, position)));
                 hasAnswerName = true;
             }
-            case "value" -> answerRewrites.add(ResponseRewrite.mapTargets(parseMapping(options, position)));
+            case "value" ->
+                    answerRewrites.add(ResponseRewrite.mapTargets(parseMapping(options, position)));
             default ->
                     throw DirectiveArguments.error(
                             type, "invalid type \"" + type.text() + "\" for answer rule");
@@ -102,7 +111,8 @@ final class NameRuleParser {
     private static AnswerNameMapping parseMapping(List<CorefileToken> options, int position) {
         if (options.size() < position + 3) {
             throw DirectiveArguments.error(
-                    options.get(position), options.get(position).text() + " answer rule: 2 arguments required");
+                    options.get(position),
+                    options.get(position).text() + " answer rule: 2 arguments required");
         }
         Pattern pattern = DirectiveArguments.pattern(options.get(position + 1));
         var regex = new RewritePattern.Regex(pattern);

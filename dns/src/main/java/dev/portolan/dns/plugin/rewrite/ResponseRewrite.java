@@ -4,22 +4,19 @@ import dev.portolan.dns.wire.Reply;
 
 import java.util.List;
 
-/**
- * A modification that a rewrite rule applies to the response.
- */
+/** A modification that a rewrite rule applies to the response. */
 @FunctionalInterface
 interface ResponseRewrite {
     ResponseRewrite NONE = reply -> reply;
 
     /**
- * Returns the modified response.
- * @throws IllegalArgumentException if a rewritten name is invalid
- */
+     * Returns the modified response.
+     *
+     * @throws IllegalArgumentException if a rewritten name is invalid
+     */
     Reply apply(Reply reply);
 
-    /**
- * Combines rewrites in reverse order, so that the last change to the query is undone first.
- */
+    /** Combines rewrites in reverse order, so that the last change to the query is undone first. */
     static ResponseRewrite inReverseOrder(List<ResponseRewrite> rewrites) {
         return switch (rewrites.size()) {
             case 0 -> NONE;
@@ -37,16 +34,12 @@ interface ResponseRewrite {
         };
     }
 
-    /**
- * Returns a rewrite of the records' owner names.
- */
+    /** Returns a rewrite of the records' owner names. */
     static ResponseRewrite mapOwners(AnswerNameMapping mapping) {
         return reply -> reply.mapRecords(record -> record.withOwner(mapping.apply(record.owner())));
     }
 
-    /**
- * Returns a rewrite of the names in RDATA, such as CNAME and SRV targets.
- */
+    /** Returns a rewrite of the names in RDATA, such as CNAME and SRV targets. */
     static ResponseRewrite mapTargets(AnswerNameMapping mapping) {
         return reply ->
                 reply.mapRecords(record ->
@@ -57,7 +50,8 @@ interface ResponseRewrite {
 
     static ResponseRewrite clampTtl(long minSeconds, long maxSeconds) {
         return reply ->
-                reply.mapRecords(record -> record.withTtl(Math.clamp(record.ttl(), minSeconds, maxSeconds)));
+                reply.mapRecords(
+                        record -> record.withTtl(Math.clamp(record.ttl(), minSeconds, maxSeconds)));
     }
 
     static ResponseRewrite replaceRcode(int from, int to) {

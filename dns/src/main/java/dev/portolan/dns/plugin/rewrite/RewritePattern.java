@@ -8,15 +8,17 @@ import dev.portolan.dns.wire.DomainName;
 import java.util.Optional;
 
 /**
- * The name matcher of a rewrite rule: exact, prefix, suffix, substring or regex. Names are matched in lower case.
+ * The name matcher of a rewrite rule: exact, prefix, suffix, substring or regex. Names are matched
+ * in lower case.
  */
 sealed interface RewritePattern {
     boolean matches(MatchableName name);
 
     /**
- * Returns the rewritten name, or empty if the name does not match.
- * @throws IllegalArgumentException if the result is not a valid domain name
- */
+     * Returns the rewritten name, or empty if the name does not match.
+     *
+     * @throws IllegalArgumentException if the result is not a valid domain name
+     */
     Optional<DomainName> replace(MatchableName name, NameReplacement replacement);
 
     record Exact(DomainName expected) implements RewritePattern {
@@ -65,9 +67,7 @@ sealed interface RewritePattern {
         }
     }
 
-    /**
- * Replaces every occurrence of the substring.
- */
+    /** Replaces every occurrence of the substring. */
     record Substring(String substring) implements RewritePattern {
         @Override
         public boolean matches(MatchableName name) {
@@ -77,14 +77,13 @@ sealed interface RewritePattern {
         @Override
         public Optional<DomainName> replace(MatchableName name, NameReplacement replacement) {
             return matches(name)
-                    ? Optional.of(DomainName.parse(name.text().replace(substring, replacement.text())))
+                    ? Optional.of(
+                            DomainName.parse(name.text().replace(substring, replacement.text())))
                     : Optional.empty();
         }
     }
 
-    /**
- * Matches anywhere in the name, but replaces the entire name.
- */
+    /** Matches anywhere in the name, but replaces the entire name. */
     record Regex(Pattern pattern) implements RewritePattern {
         @Override
         public boolean matches(MatchableName name) {

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.rewrite;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Reply;
@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code rewrite} plugin: applies its rules to the query in order, and their response rewrites in reverse order.
+ * The {@code rewrite} plugin: applies its rules to the query in order, and their response rewrites
+ * in reverse order.
  */
 final class RewritePlugin implements Plugin {
     private static final String NAME = "rewrite";
@@ -53,23 +54,24 @@ final class RewritePlugin implements Plugin {
             return reply;
         }
         try {
-            return restoreQueryCase(request.query().name(), ResponseRewrite.inReverseOrder(responseRewrites).apply(reply));
+            return restoreQueryCase(
+                    request.query().name(),
+                    ResponseRewrite.inReverseOrder(responseRewrites).apply(reply));
         } catch (IllegalArgumentException e) {
             return invalidNameFailure(e);
         }
     }
 
-    /**
- * Resolving a rewritten CNAME target may reach a server block that forwards upstream.
- */
+    /** Resolving a rewritten CNAME target may reach a server block that forwards upstream. */
     @Override
     public boolean mayBlock() {
         return rules.stream().anyMatch(rule -> rule.operation() instanceof CnameRewrite);
     }
 
     /**
- * Restores the letter case of the query name in owner names, for clients that randomize it (DNS 0x20).
- */
+     * Restores the letter case of the query name in owner names, for clients that randomize it (DNS
+     * 0x20).
+     */
     private static Reply restoreQueryCase(DomainName queryName, Reply reply) {
         return reply.mapRecords(
                 record -> record.owner().equals(queryName) ? record.withOwner(queryName) : record);

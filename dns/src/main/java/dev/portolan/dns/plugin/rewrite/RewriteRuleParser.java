@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.rewrite;
 
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordClass;
@@ -14,9 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/**
- * Parses one rewrite rule from its Corefile tokens.
- */
+/** Parses one rewrite rule from its Corefile tokens. */
 final class RewriteRuleParser {
     private static final long MAX_TTL_SECONDS = Integer.MAX_VALUE;
     private static final int MAX_RCODE = 23;
@@ -49,12 +47,17 @@ final class RewriteRuleParser {
             case "ttl" -> parseTtlRule(field, args);
             case "rcode" -> parseRcodeRule(field, args);
             case "cname" -> parseCnameRule(field, args);
-            case "answer" -> throw DirectiveArguments.error(field, "an answer rewrite must follow a name rule");
-            default -> throw DirectiveArguments.error(field, "invalid rule type \"" + field.text() + "\"");
+            case "answer" ->
+                    throw DirectiveArguments.error(
+                            field, "an answer rewrite must follow a name rule");
+            default ->
+                    throw DirectiveArguments.error(
+                            field, "invalid rule type \"" + field.text() + "\"");
         };
     }
 
-    private static RewriteRule.Operation parseTypeRule(CorefileToken field, List<CorefileToken> args) {
+    private static RewriteRule.Operation parseTypeRule(
+            CorefileToken field, List<CorefileToken> args) {
         requireArgumentCount(field, args, 2, 2);
         int from = parseType(args.get(0));
         int to = parseType(args.get(1));
@@ -71,7 +74,8 @@ final class RewriteRuleParser {
         return requireKnown(token, RecordType.parse(token.text()), "record type");
     }
 
-    private static RewriteRule.Operation parseClassRule(CorefileToken field, List<CorefileToken> args) {
+    private static RewriteRule.Operation parseClassRule(
+            CorefileToken field, List<CorefileToken> args) {
         requireArgumentCount(field, args, 2, 2);
         int from = parseClass(args.get(0));
         int to = parseClass(args.get(1));
@@ -85,22 +89,29 @@ final class RewriteRuleParser {
     }
 
     private static int parseClass(CorefileToken token) {
-        return requireKnown(token, RecordClass.parse(token.text().toUpperCase(Locale.ROOT)), "class");
+        return requireKnown(
+                token, RecordClass.parse(token.text().toUpperCase(Locale.ROOT)), "class");
     }
 
-    /**
- * Parses {@code ttl [TYPE] NAME SECONDS|MIN-MAX}.
- */
-    private static RewriteRule.Operation parseTtlRule(CorefileToken field, List<CorefileToken> args) {
+    /** Parses {@code ttl [TYPE] NAME SECONDS|MIN-MAX}. */
+    private static RewriteRule.Operation parseTtlRule(
+            CorefileToken field, List<CorefileToken> args) {
         requireArgumentCount(field, args, 2, 3);
         RewritePattern pattern = parsePattern(args, 1);
         CorefileToken range = args.getLast();
         int dash = range.text().indexOf('-');
-        long min = dash == 0 ? 0 : parseSeconds(range, dash < 0 ? range.text() : lowerBound(range, dash));
+        long min =
+                dash == 0
+                        ? 0
+                        : parseSeconds(range, dash < 0 ? range.text() : lowerBound(range, dash));
         String upperBound = range.text().substring(dash + 1);
-        long max = dash >= 0 && upperBound.isEmpty() ? MAX_TTL_SECONDS : parseSeconds(range, upperBound);
+        long max =
+                dash >= 0 && upperBound.isEmpty()
+                        ? MAX_TTL_SECONDS
+                        : parseSeconds(range, upperBound);
         if (min > max) {
-            throw DirectiveArguments.error(range, "invalid TTL '" + range.text() + "': the minimum exceeds the maximum");
+            throw DirectiveArguments.error(
+                    range, "invalid TTL '" + range.text() + "': the minimum exceeds the maximum");
         }
         return responseOnly(pattern, ResponseRewrite.clampTtl(min, max));
     }
@@ -116,19 +127,20 @@ final class RewriteRuleParser {
                 return seconds;
             }
         } catch (NumberFormatException e) {
-            throw DirectiveArguments.error(token, "invalid TTL '" + token.text() + "' for a ttl rule");
+            throw DirectiveArguments.error(
+                    token, "invalid TTL '" + token.text() + "' for a ttl rule");
         }
         throw DirectiveArguments.error(token, "invalid TTL '" + token.text() + "' for a ttl rule");
     }
 
-    /**
- * Parses {@code rcode [TYPE] NAME FROM TO}.
- */
-    private static RewriteRule.Operation parseRcodeRule(CorefileToken field, List<CorefileToken> args) {
+    /** Parses {@code rcode [TYPE] NAME FROM TO}. */
+    private static RewriteRule.Operation parseRcodeRule(
+            CorefileToken field, List<CorefileToken> args) {
         requireArgumentCount(field, args, 3, 4);
         RewritePattern pattern = parsePattern(args, 2);
         int from = parseRcode(args.get(args.size() - 2));
-        return responseOnly(pattern, ResponseRewrite.replaceRcode(from, parseRcode(args.getLast())));
+        return responseOnly(
+                pattern, ResponseRewrite.replaceRcode(from, parseRcode(args.getLast())));
     }
 
     private static int parseRcode(CorefileToken token) {
@@ -140,31 +152,31 @@ final class RewriteRuleParser {
     }
 
     private static int requireKnown(CorefileToken token, OptionalInt number, String description) {
-        return number.orElseThrow(
-                () -> DirectiveArguments.error(token, "\"" + token.text() + "\" is not a " + description));
+        return number.orElseThrow(() ->
+                DirectiveArguments.error(
+                        token, "\"" + token.text() + "\" is not a " + description));
     }
 
-    /**
- * Returns an operation that matches on the query name but rewrites only the response.
- */
-    private static RewriteRule.Operation responseOnly(RewritePattern pattern, ResponseRewrite rewrite) {
+    /** Returns an operation that matches on the query name but rewrites only the response. */
+    private static RewriteRule.Operation responseOnly(
+            RewritePattern pattern, ResponseRewrite rewrite) {
         Optional<ResponseRewrite> applied = Optional.of(rewrite);
         return state -> pattern.matches(state.name()) ? applied : Optional.empty();
     }
 
-    /**
- * Parses {@code cname [TYPE] FROM TO}.
- */
-    private static RewriteRule.Operation parseCnameRule(CorefileToken field, List<CorefileToken> args) {
+    /** Parses {@code cname [TYPE] FROM TO}. */
+    private static RewriteRule.Operation parseCnameRule(
+            CorefileToken field, List<CorefileToken> args) {
         requireArgumentCount(field, args, 2, 3);
         RewritePattern pattern = parsePattern(args, 1);
         return new CnameRewrite(pattern, parseReplacement(pattern, args.getLast()));
     }
 
     /**
- * Parses the leading {@code [TYPE] NAME} of a rule. The default type is exact.
- * @param trailingArguments the number of arguments that follow NAME
- */
+     * Parses the leading {@code [TYPE] NAME} of a rule. The default type is exact.
+     *
+     * @param trailingArguments the number of arguments that follow NAME
+     */
     private static RewritePattern parsePattern(List<CorefileToken> args, int trailingArguments) {
         CorefileToken name = args.get(args.size() - trailingArguments - 1);
         return args.size() == trailingArguments + 1
@@ -182,12 +194,15 @@ final class RewriteRuleParser {
             default ->
                     throw DirectiveArguments.error(
                             type,
-                            "unknown match type \"" + type.text() + "\": use exact, prefix, suffix, substring or regex");
+                            "unknown match type \""
+                                    + type.text()
+                                    + "\": use exact, prefix, suffix, substring or regex");
         };
     }
 
     static NameReplacement parseReplacement(RewritePattern pattern, CorefileToken name) {
-        int groups = pattern instanceof RewritePattern.Regex regex ? regex.pattern().groupCount() : -1;
+        int groups =
+                pattern instanceof RewritePattern.Regex regex ? regex.pattern().groupCount() : -1;
         if (groups >= 0 && NameReplacement.countReferencedGroups(name.text()) > groups) {
             throw DirectiveArguments.error(
                     name,
@@ -206,8 +221,9 @@ final class RewriteRuleParser {
     }
 
     /**
- * Converts to lower case and adds the trailing dot. CoreDNS does this even for prefixes and substrings.
- */
+     * Converts to lower case and adds the trailing dot. CoreDNS does this even for prefixes and
+     * substrings.
+     */
     static String normalize(CorefileToken name) {
         String text = lowerCase(name);
         return text.endsWith(".") ? text : text + ".";
@@ -217,7 +233,8 @@ final class RewriteRuleParser {
         return token.text().toLowerCase(Locale.ROOT);
     }
 
-    static void requireArgumentCount(CorefileToken field, List<CorefileToken> args, int min, int max) {
+    static void requireArgumentCount(
+            CorefileToken field, List<CorefileToken> args, int min, int max) {
         if (args.size() < min || args.size() > max) {
             throw wrongArgumentCount(field, args.size());
         }

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.rewrite;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code rewrite [continue|stop] FIELD [TYPE] FROM TO [OPTIONS]}. Each occurrence defines one rule.
+ * Parses the Corefile directive {@code rewrite [continue|stop] FIELD [TYPE] FROM TO [OPTIONS]}.
+ * Each occurrence defines one rule.
  */
 public final class RewriteSetup implements PluginSetup {
     @Override
@@ -29,8 +30,9 @@ public final class RewriteSetup implements PluginSetup {
     }
 
     /**
- * Flattens a rule into tokens. A rule in braces may span several lines, and the line breaks have no meaning.
- */
+     * Flattens a rule into tokens. A rule in braces may span several lines, and the line breaks
+     * have no meaning.
+     */
     private static List<CorefileToken> ruleTokens(Directive directive) {
         List<CorefileToken> tokens = new ArrayList<>(directive.args());
         for (Directive line : directive.block()) {

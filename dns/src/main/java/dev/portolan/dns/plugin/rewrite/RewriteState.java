@@ -4,9 +4,7 @@ import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 
-/**
- * The current form of a query as it passes through the rewrite rules. Not thread-safe.
- */
+/** The current form of a query as it passes through the rewrite rules. Not thread-safe. */
 final class RewriteState {
     private final Request request;
     private Query query;
@@ -18,9 +16,7 @@ final class RewriteState {
         this.name = new MatchableName(query.name());
     }
 
-    /**
- * Returns the original request.
- */
+    /** Returns the original request. */
     Request request() {
         return request;
     }
@@ -38,9 +34,7 @@ final class RewriteState {
         name = new MatchableName(newName);
     }
 
-    /**
- * Replaces the query with one for the same name. Use {@link #rename} to change the name.
- */
+    /** Replaces the query with one for the same name. Use {@link #rename} to change the name. */
     void setQuery(Query newQuery) {
         query = newQuery;
     }

@@ -1,6 +1,4 @@
-/**
- * The {@code rewrite} plugin, which modifies incoming queries and outgoing responses.
- */
+/** The {@code rewrite} plugin, which modifies incoming queries and outgoing responses. */
 @NullMarked
 package dev.portolan.dns.plugin.rewrite;
 

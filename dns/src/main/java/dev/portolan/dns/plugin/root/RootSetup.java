@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.root;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +15,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code root DIRECTORY}, the base for relative paths in a server block.
+ * Parses the Corefile directive {@code root DIRECTORY}, the base for relative paths in a server
+ * block.
  */
 public final class RootSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(RootSetup.class);

@@ -1,6 +1,4 @@
-/**
- * The {@code root} plugin, which sets the base directory for relative paths in a server block.
- */
+/** The {@code root} plugin, which sets the base directory for relative paths in a server block. */
 @NullMarked
 package dev.portolan.dns.plugin.root;
 

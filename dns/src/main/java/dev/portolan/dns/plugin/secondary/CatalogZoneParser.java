@@ -11,20 +11,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Extracts the member zones from a catalog zone (RFC 9432).
- */
+/** Extracts the member zones from a catalog zone (RFC 9432). */
 final class CatalogZoneParser {
     private static final byte[] SUPPORTED_VERSION_RDATA = {1, '2'};
 
     private CatalogZoneParser() {}
 
     /**
- * Maps each member zone to its member node, the owner name of the PTR record that lists it.
- * @param allowedDomains the domains to which member zones are restricted (RFC 9432 §7)
- * @return empty if the zone is not a version 2 catalog (RFC 9432 §4.2.1)
- */
-    static Optional<Map<DomainName, DomainName>> memberZones(Zone catalog, List<DomainName> allowedDomains) {
+     * Maps each member zone to its member node, the owner name of the PTR record that lists it.
+     *
+     * @param allowedDomains the domains to which member zones are restricted (RFC 9432 §7)
+     * @return empty if the zone is not a version 2 catalog (RFC 9432 §4.2.1)
+     */
+    static Optional<Map<DomainName, DomainName>> memberZones(
+            Zone catalog, List<DomainName> allowedDomains) {
         DomainName version = DomainName.below(catalog.origin(), "version");
         DomainName zones = DomainName.below(catalog.origin(), "zones");
         boolean isSupported = false;

@@ -26,9 +26,10 @@ final class IncomingTransfer implements ZoneTransferIn.ZoneTransferHandler {
     private long retainedBytes;
 
     /**
- * Creates an empty transfer.
- * @param maxBytes the limit on the heap that the received records may occupy
- */
+     * Creates an empty transfer.
+     *
+     * @param maxBytes the limit on the heap that the received records may occupy
+     */
     IncomingTransfer(long maxBytes) {
         this.maxBytes = maxBytes;
     }

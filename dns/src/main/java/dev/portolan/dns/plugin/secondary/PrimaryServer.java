@@ -29,21 +29,25 @@ interface PrimaryServer {
     InetSocketAddress address();
 
     /**
- * Returns the primary's current SOA serial.
- * @throws IOException if the primary does not return an SOA record in time
- */
+     * Returns the primary's current SOA serial.
+     *
+     * @throws IOException if the primary does not return an SOA record in time
+     */
     long querySerial(DomainName zone) throws IOException;
 
     /**
- * Fetches the current zone: by IXFR (RFC 1995) if a previous version is given and the primary has the changes, and otherwise by AXFR (RFC 5936).
- * @throws IOException if the transfer fails or is refused
- */
+     * Fetches the current zone: by IXFR (RFC 1995) if a previous version is given and the primary
+     * has the changes, and otherwise by AXFR (RFC 5936).
+     *
+     * @throws IOException if the transfer fails or is refused
+     */
     Zone transfer(DomainName zone, Optional<Zone> previous) throws IOException;
 
     /**
- * A primary that is reached over the network.
- * @param key the TSIG key for signing requests, if any
- */
+     * A primary that is reached over the network.
+     *
+     * @param key the TSIG key for signing requests, if any
+     */
     record Remote(InetSocketAddress address, Optional<TSIG> key) implements PrimaryServer {
         private static final Logger log = LoggerFactory.getLogger(Remote.class);
         private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
@@ -85,9 +89,7 @@ interface PrimaryServer {
             return run(ZoneTransferIn.newAXFR(name, address, key.orElse(null))).toZone(zone);
         }
 
-        /**
- * Requests an IXFR. A primary that lacks the history sends the full zone instead.
- */
+        /** Requests an IXFR. A primary that lacks the history sends the full zone instead. */
         private Zone transferIncrementally(DomainName zone, Zone previous) throws IOException {
             long serial = previous.timers().serial();
             return run(ZoneTransferIn.newIXFR(

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.secondary;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.HeaderFlags;
@@ -13,16 +13,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code secondary} plugin: answers from transferred zones, and refreshes a zone when one of its primaries sends a NOTIFY (RFC 1996).
+ * The {@code secondary} plugin: answers from transferred zones, and refreshes a zone when one of
+ * its primaries sends a NOTIFY (RFC 1996).
  */
 final class SecondaryPlugin implements Plugin {
     private static final int OPCODE_NOTIFY = 4;
 
     private final List<ZoneGroup> groups;
 
-/**
- * The zones of one {@code secondary} directive, and the responder configured for them.
- */
+    /** The zones of one {@code secondary} directive, and the responder configured for them. */
     record ZoneGroup(SecondaryZoneSet zones, ZoneResponder replies) {}
 
     SecondaryPlugin(List<ZoneGroup> groups) {
@@ -53,7 +52,10 @@ final class SecondaryPlugin implements Plugin {
                 zones.settings().primaries().stream()
                         .anyMatch(primary -> primary.address().getAddress().equals(client));
         if (!isPrimary || !secondary.origin().equals(request.query().name())) {
-            return Reply.failure(ResponseCode.REFUSED, name(), "refused NOTIFY from " + client + ": not a primary of this zone");
+            return Reply.failure(
+                    ResponseCode.REFUSED,
+                    name(),
+                    "refused NOTIFY from " + client + ": not a primary of this zone");
         }
         zones.refreshNow(secondary);
         return Reply.empty(ResponseCode.NOERROR, HeaderFlags.AUTHORITATIVE, name(), "")

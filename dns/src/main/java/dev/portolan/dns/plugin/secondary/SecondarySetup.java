@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.secondary;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.UpstreamAddresses;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.plugin.tsig.TsigKeys;
 import dev.portolan.dns.wire.DomainName;
@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code secondary [ZONES...] { transfer from ADDRESS...; key NAME [ALGORITHM]; catalog [DOMAINS...]; fallthrough [ZONES...] }}, which may be repeated for zones with different primaries.
+ * Parses the Corefile directive {@code secondary [ZONES...] { transfer from ADDRESS...; key NAME
+ * [ALGORITHM]; catalog [DOMAINS...]; fallthrough [ZONES...] }}, which may be repeated for zones
+ * with different primaries.
  */
 public final class SecondarySetup implements PluginSetup {
     private static final int DNS_PORT = 53;
@@ -49,7 +51,9 @@ public final class SecondarySetup implements PluginSetup {
             switch (line.keyword()) {
                 case "transfer" -> servers.addAll(parsePrimaries(line));
                 case "key" -> key = Optional.of(TsigKeys.parseKeyOption(input, line));
-                case "catalog" -> catalogDomains = Optional.of(parseCatalogDomains(input, line, catalogDomains));
+                case "catalog" ->
+                        catalogDomains =
+                                Optional.of(parseCatalogDomains(input, line, catalogDomains));
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 default -> throw directive.unknownProperty(line);
             }
@@ -92,8 +96,9 @@ public final class SecondarySetup implements PluginSetup {
     }
 
     /**
- * Adds the domains of a {@code catalog} line to those of earlier lines. A line without domains allows all member zones.
- */
+     * Adds the domains of a {@code catalog} line to those of earlier lines. A line without domains
+     * allows all member zones.
+     */
     private static List<DomainName> parseCatalogDomains(
             SetupInput input, Directive line, Optional<List<DomainName>> previous) {
         if (line.args().isEmpty()) {

@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A zone that is transferred from the first primary that responds, and maintained according to the refresh, retry and expire timers of its SOA record (RFC 1035 §3.3.13). One thread refreshes; any thread may read.
+ * A zone that is transferred from the first primary that responds, and maintained according to the
+ * refresh, retry and expire timers of its SOA record (RFC 1035 §3.3.13). One thread refreshes; any
+ * thread may read.
  */
 final class SecondaryZone {
     static final Duration MIN_DELAY = Duration.ofSeconds(1);
@@ -30,9 +32,7 @@ final class SecondaryZone {
     private volatile Optional<LoadedZone> loaded = Optional.empty();
     private Duration initialBackoff = MIN_DELAY;
 
-    /**
- * A zone version, and the time at which a primary last confirmed it.
- */
+    /** A zone version, and the time at which a primary last confirmed it. */
     private record LoadedZone(Zone zone, Instant confirmedAt) {
         boolean isExpired(Instant now) {
             return now.isAfter(confirmedAt.plusSeconds(zone.timers().expire()));
@@ -40,9 +40,10 @@ final class SecondaryZone {
     }
 
     /**
- * Creates a zone that has no data yet.
- * @param onNewVersion called with every new version
- */
+     * Creates a zone that has no data yet.
+     *
+     * @param onNewVersion called with every new version
+     */
     SecondaryZone(
             DomainName origin,
             List<PrimaryServer> primaries,
@@ -58,9 +59,7 @@ final class SecondaryZone {
         return origin;
     }
 
-    /**
- * Returns the zone, or empty if it has not been transferred yet or has expired.
- */
+    /** Returns the zone, or empty if it has not been transferred yet or has expired. */
     Optional<Zone> zone() {
         Optional<LoadedZone> current = loaded;
         return current.isEmpty() || current.get().isExpired(clock.instant())
@@ -69,9 +68,10 @@ final class SecondaryZone {
     }
 
     /**
- * Transfers the zone if a primary has a newer serial.
- * @return the delay until the next refresh
- */
+     * Transfers the zone if a primary has a newer serial.
+     *
+     * @return the delay until the next refresh
+     */
     Duration refresh() {
         for (PrimaryServer primary : primaries) {
             try {

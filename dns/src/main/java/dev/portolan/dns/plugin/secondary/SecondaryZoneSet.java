@@ -15,12 +15,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The zones of one {@code secondary} directive: the configured zones and, with {@code catalog}, their member zones (RFC 9432). Each zone has its own refresh thread between {@link #start} and {@link #close}.
+ * The zones of one {@code secondary} directive: the configured zones and, with {@code catalog},
+ * their member zones (RFC 9432). Each zone has its own refresh thread between {@link #start} and
+ * {@link #close}.
  */
 final class SecondaryZoneSet implements AutoCloseable {
-    /**
- * The limit of the random delay that keeps zones from refreshing at the same time.
- */
+    /** The limit of the random delay that keeps zones from refreshing at the same time. */
     private static final int MAX_JITTER_MILLIS = 2000;
 
     private final Settings settings;
@@ -28,9 +28,7 @@ final class SecondaryZoneSet implements AutoCloseable {
     private final ZoneChangeNotifier notifier;
     private final Map<SecondaryZone, RefreshTask> refreshTasks = new HashMap<>();
 
-    /**
- * Maps each catalog zone to its member zones, and each member zone to its member node.
- */
+    /** Maps each catalog zone to its member zones, and each member zone to its member node. */
     private final Map<DomainName, Map<DomainName, DomainName>> membersByCatalog = new HashMap<>();
 
     private Map<DomainName, DomainName> memberNodes = Map.of();
@@ -38,11 +36,15 @@ final class SecondaryZoneSet implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
- * The parsed options of the directive.
- * @param catalogDomains the domains to which member zones are restricted, or empty if the zones are not catalogs
- */
+     * The parsed options of the directive.
+     *
+     * @param catalogDomains the domains to which member zones are restricted, or empty if the zones
+     *     are not catalogs
+     */
     record Settings(
-            List<DomainName> zones, List<PrimaryServer> primaries, Optional<List<DomainName>> catalogDomains) {}
+            List<DomainName> zones,
+            List<PrimaryServer> primaries,
+            Optional<List<DomainName>> catalogDomains) {}
 
     private record RefreshTask(Thread thread, Semaphore wakeUp) {}
 
@@ -68,9 +70,7 @@ final class SecondaryZoneSet implements AutoCloseable {
         return this;
     }
 
-    /**
- * Wakes the zone's refresh thread.
- */
+    /** Wakes the zone's refresh thread. */
     synchronized void refreshNow(SecondaryZone secondary) {
         RefreshTask task = refreshTasks.get(secondary);
         if (task != null) {
@@ -98,10 +98,12 @@ final class SecondaryZoneSet implements AutoCloseable {
     }
 
     /**
- * Starts newly listed member zones, and stops the ones that no catalog lists any more. A zone whose member node changed is reset (RFC 9432 §5.4). A broken catalog is ignored (§5.1).
- */
+     * Starts newly listed member zones, and stops the ones that no catalog lists any more. A zone
+     * whose member node changed is reset (RFC 9432 §5.4). A broken catalog is ignored (§5.1).
+     */
     private synchronized void reconcileMembers(Zone catalog, List<DomainName> allowedDomains) {
-        Optional<Map<DomainName, DomainName>> members = CatalogZoneParser.memberZones(catalog, allowedDomains);
+        Optional<Map<DomainName, DomainName>> members =
+                CatalogZoneParser.memberZones(catalog, allowedDomains);
         if (isClosed || members.isEmpty()) {
             return;
         }
@@ -112,7 +114,8 @@ final class SecondaryZoneSet implements AutoCloseable {
         }
         Map<DomainName, DomainName> nodes = new HashMap<>();
         for (DomainName zone : settings.zones()) {
-            membersByCatalog.getOrDefault(zone, Map.of())
+            membersByCatalog
+                    .getOrDefault(zone, Map.of())
                     .forEach((member, node) -> {
                         if (!zonesByName.containsKey(member)) {
                             boolean sameNode = node.equals(memberNodes.get(member));
@@ -156,8 +159,9 @@ final class SecondaryZoneSet implements AutoCloseable {
     }
 
     /**
- * Returns true while the zone is still served. The refresh loop checks this because a transfer may swallow an interrupt.
- */
+     * Returns true while the zone is still served. The refresh loop checks this because a transfer
+     * may swallow an interrupt.
+     */
     private boolean isActive(SecondaryZone secondary) {
         return !isClosed && table.get(secondary.origin()).filter(secondary::equals).isPresent();
     }

@@ -1,6 +1,4 @@
-/**
- * The {@code secondary} plugin, which serves zones transferred from primary name servers.
- */
+/** The {@code secondary} plugin, which serves zones transferred from primary name servers. */
 @NullMarked
 package dev.portolan.dns.plugin.secondary;
 

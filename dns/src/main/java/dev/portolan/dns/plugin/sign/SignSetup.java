@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.sign;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.dnssec.SigningKey;
 import dev.portolan.dns.wire.DomainName;
 
@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code sign DBFILE [ZONES...] { key file|directory KEY...; directory DIR }} and registers a signing task for each zone.
+ * Parses the Corefile directive {@code sign DBFILE [ZONES...] { key file|directory KEY...;
+ * directory DIR }} and registers a signing task for each zone.
  */
 public final class SignSetup implements PluginSetup {
     private static final String DEFAULT_DIRECTORY = "/var/lib/coredns";
@@ -56,7 +57,9 @@ public final class SignSetup implements PluginSetup {
         List<SignedZoneFile> files = new ArrayList<>();
         for (DomainName zone : zones) {
             List<SigningKey> zoneKeys =
-                    keyLines.stream().flatMap(line -> readKeys(line, zone, input).stream()).toList();
+                    keyLines.stream()
+                            .flatMap(line -> readKeys(line, zone, input).stream())
+                            .toList();
             if (zoneKeys.isEmpty()) {
                 throw directive.error("no keys to sign " + zone + " with");
             }
@@ -72,9 +75,7 @@ public final class SignSetup implements PluginSetup {
         return files;
     }
 
-    /**
- * Reads the keys named by {@code key file KEY...} or {@code key directory DIR...}.
- */
+    /** Reads the keys named by {@code key file KEY...} or {@code key directory DIR...}. */
     private static List<SigningKey> readKeys(Directive line, DomainName zone, SetupInput input) {
         if (line.args().size() < 2) {
             throw line.wrongArguments();
@@ -90,7 +91,8 @@ public final class SignSetup implements PluginSetup {
                             keys.add(readKey(file));
                         }
                     }
-                    default -> throw line.error("expected: key file KEY... or key directory DIR...");
+                    default ->
+                            throw line.error("expected: key file KEY... or key directory DIR...");
                 }
             } catch (IOException | IllegalArgumentException e) {
                 throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));

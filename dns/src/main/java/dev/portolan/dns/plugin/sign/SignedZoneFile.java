@@ -26,7 +26,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Maintains a DNSSEC-signed copy of a zone file, and re-signs it before the signatures expire. Validity periods are jittered so that zones are not all re-signed at once.
+ * Maintains a DNSSEC-signed copy of a zone file, and re-signs it before the signatures expire.
+ * Validity periods are jittered so that zones are not all re-signed at once.
+ *
  * @param source the unsigned zone file
  * @param target the signed copy
  */
@@ -51,9 +53,7 @@ record SignedZoneFile(
         keys = List.copyOf(keys);
     }
 
-    /**
- * Signs the zone if necessary, then checks periodically until the result is closed.
- */
+    /** Signs the zone if necessary, then checks periodically until the result is closed. */
     AutoCloseable start() {
         signIfDue();
         Thread thread = Thread.ofVirtual().name("dns-sign").start(this::resignLoop);
@@ -71,9 +71,7 @@ record SignedZoneFile(
         }
     }
 
-    /**
- * Signs the zone if necessary. A failure is logged and leaves the signed copy unchanged.
- */
+    /** Signs the zone if necessary. A failure is logged and leaves the signed copy unchanged. */
     void signIfDue() {
         try {
             Optional<String> reason = reasonToSign();
@@ -92,8 +90,9 @@ record SignedZoneFile(
     }
 
     /**
- * Returns the reason why the zone must be signed now, or empty if it need not be. Only the SOA record's signature is checked.
- */
+     * Returns the reason why the zone must be signed now, or empty if it need not be. Only the SOA
+     * record's signature is checked.
+     */
     Optional<String> reasonToSign() throws IOException {
         Instant now = clock.instant();
         try {
@@ -121,14 +120,18 @@ record SignedZoneFile(
                         read(source),
                         keys,
                         now.getEpochSecond(),
-                        now.minus(INCEPTION_BACKDATE).minusSeconds(random.nextInt(INCEPTION_JITTER_SECONDS)),
+                        now.minus(INCEPTION_BACKDATE)
+                                .minusSeconds(random.nextInt(INCEPTION_JITTER_SECONDS)),
                         now.plus(VALIDITY).plusSeconds(random.nextInt(EXPIRY_JITTER_SECONDS)));
         var text = new StringBuilder();
         signed.forEach(record -> text.append(record).append('\n'));
         Path temporary = Path.of(target + ".new");
         Files.writeString(temporary, text);
         Files.move(
-                temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                temporary,
+                target,
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING);
     }
 
     private List<Record> read(Path file) throws IOException {

@@ -23,7 +23,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Signs a zone (RFC 4035 §2) by adding DNSKEY, RRSIG and NSEC records, and CDS and CDNSKEY records for the parent (RFC 7344). Does no I/O.
+ * Signs a zone (RFC 4035 §2) by adding DNSKEY, RRSIG and NSEC records, and CDS and CDNSKEY records
+ * for the parent (RFC 7344). Does no I/O.
  */
 final class ZoneSigner {
     private final SOARecord soa;
@@ -31,9 +32,7 @@ final class ZoneSigner {
     private final Instant inception;
     private final Instant expiration;
 
-    /**
- * Sorted in canonical order, which is the order of the NSEC chain (RFC 4034 §6.1).
- */
+    /** Sorted in canonical order, which is the order of the NSEC chain (RFC 4034 §6.1). */
     private final TreeMap<Name, TreeMap<Integer, RRset>> rrsetsByName = new TreeMap<>();
 
     private ZoneSigner(
@@ -45,12 +44,13 @@ final class ZoneSigner {
     }
 
     /**
- * Returns the records of the signed zone, starting with the SOA.
- * @param zone the input records; any that signing generates are replaced
- * @param serial the SOA serial of the signed zone
- * @throws IllegalArgumentException if the zone has no SOA
- * @throws DNSSEC.DNSSECException if signing with a key fails
- */
+     * Returns the records of the signed zone, starting with the SOA.
+     *
+     * @param zone the input records; any that signing generates are replaced
+     * @param serial the SOA serial of the signed zone
+     * @throws IllegalArgumentException if the zone has no SOA
+     * @throws DNSSEC.DNSSECException if signing with a key fails
+     */
     static List<Record> sign(
             List<Record> zone,
             List<SigningKey> keys,
@@ -94,7 +94,8 @@ final class ZoneSigner {
     }
 
     private void add(Record record) {
-        rrsetsByName.computeIfAbsent(record.getName(), name -> new TreeMap<>())
+        rrsetsByName
+                .computeIfAbsent(record.getName(), name -> new TreeMap<>())
                 .computeIfAbsent(record.getType(), type -> new RRset())
                 .addRR(record);
     }
@@ -128,7 +129,8 @@ final class ZoneSigner {
     }
 
     private List<Record> signAll() throws DNSSEC.DNSSECException {
-        List<Name> authoritativeNames = rrsetsByName.keySet().stream().filter(name -> !isBelowZoneCut(name)).toList();
+        List<Name> authoritativeNames =
+                rrsetsByName.keySet().stream().filter(name -> !isBelowZoneCut(name)).toList();
         for (int i = 0; i < authoritativeNames.size(); i++) {
             Name name = authoritativeNames.get(i);
             Name next = authoritativeNames.get((i + 1) % authoritativeNames.size());
@@ -153,9 +155,7 @@ final class ZoneSigner {
         return signed;
     }
 
-    /**
- * Returns the types for the bitmap of a name's NSEC record.
- */
+    /** Returns the types for the bitmap of a name's NSEC record. */
     private int[] nsecTypes(Name name) {
         boolean atZoneCut = isZoneCut(name);
         IntStream present =
@@ -169,16 +169,12 @@ final class ZoneSigner {
         return rrsetsByName.getOrDefault(name, new TreeMap<>());
     }
 
-    /**
- * Returns true if the name is a delegation point.
- */
+    /** Returns true if the name is a delegation point. */
     private boolean isZoneCut(Name name) {
         return !name.equals(soa.getName()) && rrsetsAt(name).containsKey(Type.NS);
     }
 
-    /**
- * Returns true if the name lies inside a delegated zone, as glue does.
- */
+    /** Returns true if the name lies inside a delegated zone, as glue does. */
     private boolean isBelowZoneCut(Name name) {
         for (Name parent = name;
                 !parent.equals(soa.getName()) && parent.labels() > soa.getName().labels(); ) {

@@ -10,23 +10,27 @@ import dev.portolan.dns.wire.ResponseCode;
 import java.util.List;
 
 /**
- * Corrects CoreDNS-compatible service discovery responses to follow the RFCs. A name exists for all types or for none (RFC 2308 §2), empty non-terminals exist (RFC 8020 §2), and port names require underscores (RFC 2782) and have only SRV records.
- * @param clusterSet whether endpoint names include a cluster label, as in {@code HOSTNAME.CLUSTER.SERVICE}
+ * Corrects CoreDNS-compatible service discovery responses to follow the RFCs. A name exists for all
+ * types or for none (RFC 2308 §2), empty non-terminals exist (RFC 8020 §2), and port names require
+ * underscores (RFC 2782) and have only SRV records.
+ *
+ * @param clusterSet whether endpoint names include a cluster label, as in {@code
+ *     HOSTNAME.CLUSTER.SERVICE}
  * @param delegate the resolver whose responses are corrected
  */
 public record StrictServiceResolver(DomainName zone, boolean clusterSet, CoreDnsResolver delegate) {
     private static final DomainName ARPA = DomainName.parse("arpa.");
 
-    /**
- * A resolver for one zone that answers exactly as CoreDNS does.
- */
+    /** A resolver for one zone that answers exactly as CoreDNS does. */
     public interface CoreDnsResolver {
         Reply answer(Query query);
 
         /**
- * Returns true if names exist below {@code FIRST.SERVICE.NAMESPACE.svc}: the ports of a protocol, or the endpoints of a cluster.
- * @param labels the four labels, in lower case
- */
+         * Returns true if names exist below {@code FIRST.SERVICE.NAMESPACE.svc}: the ports of a
+         * protocol, or the endpoints of a cluster.
+         *
+         * @param labels the four labels, in lower case
+         */
         boolean hasDescendants(List<String> labels);
     }
 
@@ -47,7 +51,10 @@ public record StrictServiceResolver(DomainName zone, boolean clusterSet, CoreDns
         }
         List<String> labels = query.name().labelsBelow(zone);
         boolean hasPortShape = labels.size() == 5 && labels.getLast().equals("svc");
-        if (hasPortShape && (startsWithUnderscore(labels, 0) || startsWithUnderscore(labels, 1) || !clusterSet)) {
+        if (hasPortShape
+                && (startsWithUnderscore(labels, 0)
+                        || startsWithUnderscore(labels, 1)
+                        || !clusterSet)) {
             return answerPort(query, labels, reply);
         }
         return !reply.answers().isEmpty() ? reply : negativeReply(query, exists(query, labels));
@@ -76,16 +83,16 @@ public record StrictServiceResolver(DomainName zone, boolean clusterSet, CoreDns
         };
     }
 
-    /**
- * Returns true if a query of this type yields NOERROR, with or without records.
- */
+    /** Returns true if a query of this type yields NOERROR, with or without records. */
     private boolean existsForType(Query query, int type) {
-        return delegate.answer(query.withQuestion(query.name(), type)).code() == ResponseCode.NOERROR;
+        return delegate.answer(query.withQuestion(query.name(), type)).code()
+                == ResponseCode.NOERROR;
     }
 
     /**
- * Builds a NODATA or NXDOMAIN response from a query that always yields NODATA in CoreDNS: SOA below the apex, or HINFO at the apex.
- */
+     * Builds a NODATA or NXDOMAIN response from a query that always yields NODATA in CoreDNS: SOA
+     * below the apex, or HINFO at the apex.
+     */
     private Reply negativeReply(Query query, boolean exists) {
         Reply noData =
                 query.name().equals(zone)

@@ -8,7 +8,8 @@ import dev.portolan.dns.zone.AnswerRules;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code strict}, which makes the other plugins of the server block follow the RFCs where CoreDNS does not.
+ * Parses the Corefile directive {@code strict}, which makes the other plugins of the server block
+ * follow the RFCs where CoreDNS does not.
  */
 public final class StrictSetup implements PluginSetup {
     @Override

@@ -1,5 +1,6 @@
 /**
- * The {@code strict} plugin, which makes other plugins follow the RFCs where CoreDNS deviates from them.
+ * The {@code strict} plugin, which makes other plugins follow the RFCs where CoreDNS deviates from
+ * them.
  */
 @NullMarked
 package dev.portolan.dns.plugin.strict;

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A Go template that produces one resource record per query. A template without actions is parsed into a record only once.
+ * A Go template that produces one resource record per query. A template without actions is parsed
+ * into a record only once.
  */
 final class RecordTemplate {
     private static final long DEFAULT_TTL_SECONDS = 3600;
@@ -31,9 +32,7 @@ final class RecordTemplate {
         this.constant = template.constantOutput().flatMap(RecordTemplate::tryParse);
     }
 
-    /**
- * Returns empty for an invalid record. As in CoreDNS, the error is reported at query time.
- */
+    /** Returns empty for an invalid record. As in CoreDNS, the error is reported at query time. */
     private static Optional<ResourceRecord> tryParse(String text) {
         try {
             return Optional.of(parse(text));
@@ -42,18 +41,17 @@ final class RecordTemplate {
         }
     }
 
-    /**
- * Returns true if the record may be a CNAME, whose target needs another lookup.
- */
+    /** Returns true if the record may be a CNAME, whose target needs another lookup. */
     boolean mayBeCname() {
         return template.toString().toUpperCase(Locale.ROOT).contains("CNAME");
     }
 
     /**
- * Builds the record for a query.
- * @throws TemplateException if the template fails to execute
- * @throws IOException if the output is not a valid record
- */
+     * Builds the record for a query.
+     *
+     * @throws TemplateException if the template fails to execute
+     * @throws IOException if the output is not a valid record
+     */
     ResourceRecord render(TemplateMatch match) throws IOException {
         if (constant.isPresent()) {
             return restoreQueryCase(match, constant.get());
@@ -62,16 +60,18 @@ final class RecordTemplate {
     }
 
     /**
- * Restores the letter case of the query name in the owner name, for clients that randomize it (DNS 0x20).
- */
+     * Restores the letter case of the query name in the owner name, for clients that randomize it
+     * (DNS 0x20).
+     */
     private static ResourceRecord restoreQueryCase(TemplateMatch match, ResourceRecord record) {
         DomainName queryName = match.request().query().name();
         return record.owner().equals(queryName) ? record.withOwner(queryName) : record;
     }
 
     /**
- * Parses a zone file line (RFC 1035 §5.1) with the root as origin. TTL and class are optional and may appear in either order.
- */
+     * Parses a zone file line (RFC 1035 §5.1) with the root as origin. TTL and class are optional
+     * and may appear in either order.
+     */
     private static ResourceRecord parse(String text) throws IOException {
         var tokenizer = new Tokenizer(text);
         Name owner = tokenizer.getName(Name.root);
@@ -101,9 +101,7 @@ final class RecordTemplate {
         }
     }
 
-    /**
- * Returns the source text.
- */
+    /** Returns the source text. */
     @Override
     public String toString() {
         return template.toString();

@@ -4,8 +4,8 @@ import com.google.re2j.Matcher;
 
 import dev.portolan.dns.plugin.InetAddressFormat;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.template.TemplateFields;
 import dev.portolan.dns.template.TemplateException;
+import dev.portolan.dns.template.TemplateFields;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordClass;
 import dev.portolan.dns.wire.RecordType;
@@ -20,7 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A query that matched a {@code template} directive. Serves as the context of its expressions and as the data ({@code .Name}, {@code .Group} and so on) of its Go templates. Not thread-safe.
+ * A query that matched a {@code template} directive. Serves as the context of its expressions and
+ * as the data ({@code .Name}, {@code .Group} and so on) of its Go templates. Not thread-safe.
  */
 final class TemplateMatch implements TemplateFields {
     private final Request request;
@@ -32,11 +33,12 @@ final class TemplateMatch implements TemplateFields {
     private @Nullable Map<String, Object> groups;
 
     /**
- * Creates a match.
- * @param effectiveQuery the query, with a class or type of ANY replaced by the directive's
- * @param captures the whole regex match, followed by its capture groups
- * @param groupIndexes the indexes of the named capture groups
- */
+     * Creates a match.
+     *
+     * @param effectiveQuery the query, with a class or type of ANY replaced by the directive's
+     * @param captures the whole regex match, followed by its capture groups
+     * @param groupIndexes the indexes of the named capture groups
+     */
     private TemplateMatch(
             Request request,
             String zone,
@@ -50,32 +52,35 @@ final class TemplateMatch implements TemplateFields {
         this.groupIndexes = groupIndexes;
     }
 
-    /**
- * Creates a match for a directive without a {@code match} line.
- */
+    /** Creates a match for a directive without a {@code match} line. */
     static TemplateMatch withoutPattern(Request request, String zone, Query effectiveQuery) {
-        return new TemplateMatch(request, zone, effectiveQuery, List.of(effectiveQuery.name().lowerCase()), Map.of());
+        return new TemplateMatch(
+                request,
+                zone,
+                effectiveQuery,
+                List.of(effectiveQuery.name().lowerCase()),
+                Map.of());
     }
 
     /**
- * Creates a match with regex captures.
- * @param matcher a matcher that has just matched the query name
- */
+     * Creates a match with regex captures.
+     *
+     * @param matcher a matcher that has just matched the query name
+     */
     static TemplateMatch of(Request request, String zone, Query effectiveQuery, Matcher matcher) {
         List<String> captures = new ArrayList<>(matcher.groupCount() + 1);
         for (int group = 0; group <= matcher.groupCount(); group++) {
             captures.add(matcher.start(group) < 0 ? "" : matcher.group(group));
         }
-        return new TemplateMatch(request, zone, effectiveQuery, captures, matcher.pattern().namedGroups());
+        return new TemplateMatch(
+                request, zone, effectiveQuery, captures, matcher.pattern().namedGroups());
     }
 
     Request request() {
         return request;
     }
 
-    /**
- * Returns the directive's zone that contains the query name, in lower case.
- */
+    /** Returns the directive's zone that contains the query name, in lower case. */
     String zone() {
         return zone;
     }
@@ -92,16 +97,14 @@ final class TemplateMatch implements TemplateFields {
         variables.put(variable, value);
     }
 
-    /**
- * Returns the value of a variable, which must have been set.
- */
+    /** Returns the value of a variable, which must have been set. */
     Object variable(String name) {
         return Optional.ofNullable(variables.get(name)).orElseThrow();
     }
 
     /**
- * Returns the text of a capture group by name or number, or an empty string if there is none.
- */
+     * Returns the text of a capture group by name or number, or an empty string if there is none.
+     */
     String group(Object key) {
         return String.valueOf(groups().getOrDefault(key.toString(), ""));
     }
@@ -153,9 +156,7 @@ final class TemplateMatch implements TemplateFields {
         };
     }
 
-    /**
- * Resolves a field of {@code .Message}. Only the header and the question are available.
- */
+    /** Resolves a field of {@code .Message}. Only the header and the question are available. */
     private Optional<Object> messageField(String name) {
         Query query = request.query();
         return switch (name) {

@@ -7,9 +7,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The {@code coredns_template_*} counters for matches and failures.
- */
+/** The {@code coredns_template_*} counters for matches and failures. */
 final class TemplateMetrics {
     private final MeterRegistry registry;
     private final String view;
@@ -17,8 +15,9 @@ final class TemplateMetrics {
 
     private record MatchLabels(String server, String zone, String recordClass, String type) {
         /**
- * Groups unknown query types as {@code other}, so that clients cannot inflate the label's cardinality.
- */
+         * Groups unknown query types as {@code other}, so that clients cannot inflate the label's
+         * cardinality.
+         */
         static MatchLabels of(TemplateMatch match) {
             String type = match.type();
             return new MatchLabels(
@@ -35,9 +34,10 @@ final class TemplateMetrics {
     }
 
     /**
- * Creates the counters.
- * @param view the name of the server block's view
- */
+     * Creates the counters.
+     *
+     * @param view the name of the server block's view
+     */
     TemplateMetrics(MeterRegistry registry, String view) {
         this.registry = registry;
         this.view = view;
@@ -45,7 +45,8 @@ final class TemplateMetrics {
 
     void countMatch(TemplateMatch match) {
         matches.computeIfAbsent(
-                        MatchLabels.of(match), labels -> counter("coredns_template_matches", labels.tags(view)))
+                        MatchLabels.of(match),
+                        labels -> counter("coredns_template_matches", labels.tags(view)))
                 .increment();
     }
 
@@ -57,9 +58,12 @@ final class TemplateMetrics {
         countFailure("coredns_template_rr_failures", match, section, template);
     }
 
-    private void countFailure(String name, TemplateMatch match, String section, RecordTemplate template) {
+    private void countFailure(
+            String name, TemplateMatch match, String section, RecordTemplate template) {
         Tags tags =
-                MatchLabels.of(match).tags(view).and("section", section, "template", template.toString());
+                MatchLabels.of(match)
+                        .tags(view)
+                        .and("section", section, "template", template.toString());
         counter(name, tags).increment();
     }
 

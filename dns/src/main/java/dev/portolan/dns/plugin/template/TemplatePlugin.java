@@ -5,8 +5,8 @@ import com.google.re2j.Pattern;
 
 import dev.portolan.dns.expression.CompiledExpression;
 import dev.portolan.dns.expression.ExpressionException;
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.template.TemplateException;
 import dev.portolan.dns.wire.DomainName;
@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code template} plugin: answers a query from the first {@code template} directive that matches it.
+ * The {@code template} plugin: answers a query from the first {@code template} directive that
+ * matches it.
  */
 final class TemplatePlugin implements Plugin {
     static final String NAME = "template";
@@ -42,9 +43,7 @@ final class TemplatePlugin implements Plugin {
         return NAME;
     }
 
-    /**
- * Resolving a CNAME target may reach a server block that forwards upstream.
- */
+    /** Resolving a CNAME target may reach a server block that forwards upstream. */
     @Override
     public boolean mayBlock() {
         return rules.stream()
@@ -77,8 +76,9 @@ final class TemplatePlugin implements Plugin {
     }
 
     /**
- * Returns the rule's longest zone that contains the query name, or empty if the class, type or zone does not match.
- */
+     * Returns the rule's longest zone that contains the query name, or empty if the class, type or
+     * zone does not match.
+     */
     private static Optional<DomainName> matchingZone(TemplateRule rule, Query query) {
         if (!matchesOrAny(rule.recordClass(), query.recordClass(), RecordClass.ANY)
                 || !matchesOrAny(rule.type(), query.type(), RecordType.ANY)) {
@@ -98,7 +98,8 @@ final class TemplatePlugin implements Plugin {
         return configured == any || queried == any || configured == queried;
     }
 
-    private static Optional<TemplateMatch> match(TemplateRule rule, Request request, DomainName zone) {
+    private static Optional<TemplateMatch> match(
+            TemplateRule rule, Request request, DomainName zone) {
         Query query = request.query();
         Query effectiveQuery =
                 query.withQuestion(
@@ -109,22 +110,23 @@ final class TemplatePlugin implements Plugin {
                                         ? rule.recordClass()
                                         : query.recordClass());
         if (rule.patterns().isEmpty()) {
-            return evaluateConditions(rule, TemplateMatch.withoutPattern(request, zone.lowerCase(), effectiveQuery));
+            return evaluateConditions(
+                    rule, TemplateMatch.withoutPattern(request, zone.lowerCase(), effectiveQuery));
         }
         String name = query.name().lowerCase();
         for (Pattern pattern : rule.patterns()) {
             Matcher matcher = pattern.matcher(name);
             if (matcher.find()) {
-                return evaluateConditions(rule, TemplateMatch.of(request, zone.lowerCase(), effectiveQuery, matcher));
+                return evaluateConditions(
+                        rule, TemplateMatch.of(request, zone.lowerCase(), effectiveQuery, matcher));
             }
         }
         return Optional.empty();
     }
 
-    /**
- * Evaluates the rule's variables, and returns the match if all conditions are true.
- */
-    private static Optional<TemplateMatch> evaluateConditions(TemplateRule rule, TemplateMatch match) {
+    /** Evaluates the rule's variables, and returns the match if all conditions are true. */
+    private static Optional<TemplateMatch> evaluateConditions(
+            TemplateRule rule, TemplateMatch match) {
         for (TemplateRule.Variable variable : rule.variables()) {
             match.setVariable(variable.name(), variable.value().evaluate(match));
         }
@@ -163,8 +165,9 @@ final class TemplatePlugin implements Plugin {
     }
 
     /**
- * Appends the records of a CNAME's target for A and AAAA queries. Returns true if that lookup was truncated.
- */
+     * Appends the records of a CNAME's target for A and AAAA queries. Returns true if that lookup
+     * was truncated.
+     */
     private static boolean followCname(
             ResourceRecord record, Request request, List<ResourceRecord> answers) {
         int type = request.query().type();
@@ -178,7 +181,8 @@ final class TemplatePlugin implements Plugin {
     }
 
     private List<ResourceRecord> renderAll(
-            List<RecordTemplate> templates, TemplateMatch match, String section) throws IOException {
+            List<RecordTemplate> templates, TemplateMatch match, String section)
+            throws IOException {
         List<ResourceRecord> records = new ArrayList<>(templates.size());
         for (RecordTemplate template : templates) {
             records.add(render(template, match, section));

@@ -11,13 +11,15 @@ import java.util.Optional;
 
 /**
  * A parsed {@code template} directive.
+ *
  * @param recordClass the query class to match, or ANY
  * @param type the query type to match, or ANY
  * @param patterns the query name must match one of these; an empty list matches all names
  * @param variables the {@code var} lines, evaluated in order
  * @param conditions the {@code expr} lines, which must all be true
  * @param extendedError the Extended DNS Error to attach, if any
- * @param fallthrough the zones in which a query passes on if no pattern matches or a condition is false
+ * @param fallthrough the zones in which a query passes on if no pattern matches or a condition is
+ *     false
  */
 record TemplateRule(
         int recordClass,

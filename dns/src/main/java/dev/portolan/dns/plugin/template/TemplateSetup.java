@@ -3,19 +3,19 @@ package dev.portolan.dns.plugin.template;
 import com.google.re2j.Pattern;
 
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.expression.CompiledExpression;
-import dev.portolan.dns.expression.ExpressionException;
-import dev.portolan.dns.expression.ValueKind;
-import dev.portolan.dns.expression.QueryFunctions;
 import dev.portolan.dns.expression.ExpressionEnvironment;
+import dev.portolan.dns.expression.ExpressionException;
+import dev.portolan.dns.expression.QueryFunctions;
+import dev.portolan.dns.expression.ValueKind;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
-import dev.portolan.dns.template.GoTemplateFunctions;
 import dev.portolan.dns.template.GoTemplate;
+import dev.portolan.dns.template.GoTemplateFunctions;
 import dev.portolan.dns.template.TemplateException;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
@@ -28,7 +28,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code template CLASS TYPE [ZONES...] { match REGEX...; var NAME EXPRESSION; expr EXPRESSION; answer|additional|authority RECORD...; rcode CODE; ederror CODE [TEXT]; fallthrough [ZONES...] }}.
+ * Parses the Corefile directive {@code template CLASS TYPE [ZONES...] { match REGEX...; var NAME
+ * EXPRESSION; expr EXPRESSION; answer|additional|authority RECORD...; rcode CODE; ederror CODE
+ * [TEXT]; fallthrough [ZONES...] }}.
  */
 public final class TemplateSetup implements PluginSetup {
     private static final ExpressionEnvironment<TemplateMatch> BASE_ENVIRONMENT =
@@ -58,8 +60,9 @@ public final class TemplateSetup implements PluginSetup {
     }
 
     /**
- * Implements the template function {@code parseInt TEXT BASE BITS}, which parses an unsigned integer.
- */
+     * Implements the template function {@code parseInt TEXT BASE BITS}, which parses an unsigned
+     * integer.
+     */
     private static Object parseInt(List<Object> arguments) {
         if (arguments.size() == 3
                 && arguments.get(0) instanceof String digits
@@ -78,9 +81,7 @@ public final class TemplateSetup implements PluginSetup {
         throw new TemplateException("parseInt takes a string, a base and a number of bits");
     }
 
-    /**
- * Parses a single directive.
- */
+    /** Parses a single directive. */
     private static final class RuleParser {
         private final Directive directive;
         private final SetupInput input;
@@ -126,7 +127,9 @@ public final class TemplateSetup implements PluginSetup {
 
         private void parseOption(Directive line) {
             switch (line.keyword()) {
-                case "match" -> requireArguments(line).forEach(token -> patterns.add(DirectiveArguments.pattern(token)));
+                case "match" ->
+                        requireArguments(line)
+                                .forEach(token -> patterns.add(DirectiveArguments.pattern(token)));
                 case "var" -> parseVariable(line);
                 case "expr" -> conditions.add(compileExpression(line, requireArguments(line)));
                 case "answer" -> compileRecords(line, answers);
@@ -169,13 +172,16 @@ public final class TemplateSetup implements PluginSetup {
             List<CorefileToken> tokens = line.args().subList(1, line.args().size());
             CompiledExpression<TemplateMatch> value = compileExpression(line, tokens);
             variables.add(new TemplateRule.Variable(name, value));
-            environment = environment.withVariable(name, value.kind(), match -> match.variable(name));
+            environment =
+                    environment.withVariable(name, value.kind(), match -> match.variable(name));
         }
 
-        private CompiledExpression<TemplateMatch> compileExpression(Directive line, List<CorefileToken> tokens) {
+        private CompiledExpression<TemplateMatch> compileExpression(
+                Directive line, List<CorefileToken> tokens) {
             try {
                 return CompiledExpression.compile(
-                        String.join(" ", tokens.stream().map(CorefileToken::text).toList()), environment);
+                        String.join(" ", tokens.stream().map(CorefileToken::text).toList()),
+                        environment);
             } catch (ExpressionException e) {
                 throw line.error(String.valueOf(e.getMessage()));
             }
@@ -186,7 +192,8 @@ public final class TemplateSetup implements PluginSetup {
                 try {
                     templates.add(new RecordTemplate(GoTemplate.compile(token.text(), FUNCTIONS)));
                 } catch (TemplateException e) {
-                    throw DirectiveArguments.error(token, "could not compile template: " + e.getMessage());
+                    throw DirectiveArguments.error(
+                            token, "could not compile template: " + e.getMessage());
                 }
             }
         }

@@ -1,6 +1,4 @@
-/**
- * The {@code template} plugin, which generates responses from the query with Go templates.
- */
+/** The {@code template} plugin, which generates responses from the query with Go templates. */
 @NullMarked
 package dev.portolan.dns.plugin.template;
 

@@ -1,17 +1,18 @@
 package dev.portolan.dns.plugin.timeouts;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code timeouts { read DURATION; write DURATION; idle DURATION; maxtcpqueries N }}.
+ * Parses the Corefile directive {@code timeouts { read DURATION; write DURATION; idle DURATION;
+ * maxtcpqueries N }}.
  */
 public final class TimeoutsSetup implements PluginSetup {
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
@@ -51,16 +52,18 @@ public final class TimeoutsSetup implements PluginSetup {
                             + "' needs to be between 1 second and 24 hours");
         }
         switch (line.keyword()) {
-            case "read" -> input.context().configureListeners(options -> options.withReadTimeout(timeout));
-            case "write" -> input.context().configureListeners(options -> options.withWriteTimeout(timeout));
-            case "idle" -> input.context().configureListeners(options -> options.withIdleTimeout(timeout));
+            case "read" ->
+                    input.context().configureListeners(options -> options.withReadTimeout(timeout));
+            case "write" ->
+                    input.context()
+                            .configureListeners(options -> options.withWriteTimeout(timeout));
+            case "idle" ->
+                    input.context().configureListeners(options -> options.withIdleTimeout(timeout));
             default -> throw line.error("unknown option: '" + line.keyword() + "'");
         }
     }
 
-    /**
- * Parses a duration. A number without a unit means seconds.
- */
+    /** Parses a duration. A number without a unit means seconds. */
     private static Duration parseTimeout(CorefileToken token) {
         return token.text().matches("[0-9]{1,9}")
                 ? Duration.ofSeconds(Integer.parseInt(token.text()))

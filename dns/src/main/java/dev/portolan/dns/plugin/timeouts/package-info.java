@@ -1,6 +1,4 @@
-/**
- * The {@code timeouts} plugin, which configures the timeouts of TCP connections.
- */
+/** The {@code timeouts} plugin, which configures the timeouts of TCP connections. */
 @NullMarked
 package dev.portolan.dns.plugin.timeouts;
 

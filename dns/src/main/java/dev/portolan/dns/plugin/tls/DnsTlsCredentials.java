@@ -16,6 +16,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * The private key, certificate chain and trust anchors of a DNS listener. Immutable.
+ *
  * @param keys the factory of the key manager
  * @param context a JDK context initialized with the key manager and trust manager
  */
@@ -25,10 +26,12 @@ public record DnsTlsCredentials(
         X509ExtendedTrustManager trust,
         SSLContext context) {
     /**
- * Loads credentials from PEM files.
- * @param caFile the certificate authorities for client certificates, or empty for the JDK's trust store
- * @throws IOException with the name of the unusable file
- */
+     * Loads credentials from PEM files.
+     *
+     * @param caFile the certificate authorities for client certificates, or empty for the JDK's
+     *     trust store
+     * @throws IOException with the name of the unusable file
+     */
     static DnsTlsCredentials read(
             Path certificateFile, Path keyFile, Optional<Path> caFile, boolean verifiesClients)
             throws IOException {
@@ -38,18 +41,22 @@ public record DnsTlsCredentials(
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new X509ExtendedKeyManager[] {keyManager}, new TrustManager[] {trustManager}, null);
-            return new DnsTlsCredentials(keyManager, withKeyCache(keyManagerFactory), trustManager, context);
+                    new X509ExtendedKeyManager[] {keyManager},
+                    new TrustManager[] {trustManager},
+                    null);
+            return new DnsTlsCredentials(
+                    keyManager, withKeyCache(keyManagerFactory), trustManager, context);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot initialize TLS: " + e.getMessage(), e);
         }
     }
 
     /**
- * Loads a given CA file even if clients are not verified, so that an invalid file is always reported.
- */
-    private static X509ExtendedTrustManager loadTrustManager(Optional<Path> caFile, boolean verifiesClients)
-            throws IOException {
+     * Loads a given CA file even if clients are not verified, so that an invalid file is always
+     * reported.
+     */
+    private static X509ExtendedTrustManager loadTrustManager(
+            Optional<Path> caFile, boolean verifiesClients) throws IOException {
         if (caFile.isEmpty() && !verifiesClients) {
             return new AnyClientTrustManager();
         }
@@ -57,10 +64,10 @@ public record DnsTlsCredentials(
         return verifiesClients ? verifying : new AnyClientTrustManager();
     }
 
-    /**
- * Makes BoringSSL parse the key once instead of for every connection.
- */
+    /** Makes BoringSSL parse the key once instead of for every connection. */
     private static KeyManagerFactory withKeyCache(KeyManagerFactory keyManagerFactory) {
-        return OpenSsl.isAvailable() ? new OpenSslCachingX509KeyManagerFactory(keyManagerFactory) : keyManagerFactory;
+        return OpenSsl.isAvailable()
+                ? new OpenSslCachingX509KeyManagerFactory(keyManagerFactory)
+                : keyManagerFactory;
     }
 }

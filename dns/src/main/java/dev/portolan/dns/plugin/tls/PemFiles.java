@@ -17,16 +17,18 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Loads certificates and private keys from PEM files. Every error message names the file.
- */
+/** Loads certificates and private keys from PEM files. Every error message names the file. */
 public final class PemFiles {
     private PemFiles() {}
 
     /** Returns key managers for a certificate chain and its unencrypted key. */
-    public static KeyManagerFactory loadKeyManagers(Path certificateFile, Path keyFile) throws IOException {
+    public static KeyManagerFactory loadKeyManagers(Path certificateFile, Path keyFile)
+            throws IOException {
         try {
-            return TlsIdentity.parse(certificateFile + " with " + keyFile, read(certificateFile), read(keyFile))
+            return TlsIdentity.parse(
+                            certificateFile + " with " + keyFile,
+                            read(certificateFile),
+                            read(keyFile))
                     .keyManagers();
         } catch (PemException e) {
             throw new IOException(e.getMessage(), e);
@@ -34,7 +36,8 @@ public final class PemFiles {
     }
 
     /** Returns a trust manager for the authorities in a file, or for the JDK's if there is none. */
-    public static X509ExtendedTrustManager loadTrustManager(Optional<Path> caFile) throws IOException {
+    public static X509ExtendedTrustManager loadTrustManager(Optional<Path> caFile)
+            throws IOException {
         try {
             TrustManagerFactory factory;
             if (caFile.isPresent()) {

@@ -16,9 +16,12 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The TLS configuration of a DNS listener, with certificate rotation. On use, the files are checked for changes at most once per {@link #RELOAD_INTERVAL}. If they have become unusable, the error is logged and the last good credentials stay in use.
- * 
- * <p>Instances are equal if they have the same paths and client authentication mode. Thread-safe; methods may block on file I/O.
+ * The TLS configuration of a DNS listener, with certificate rotation. On use, the files are checked
+ * for changes at most once per {@link #RELOAD_INTERVAL}. If they have become unusable, the error is
+ * logged and the last good credentials stay in use.
+ *
+ * <p>Instances are equal if they have the same paths and client authentication mode. Thread-safe;
+ * methods may block on file I/O.
  */
 public final class ReloadingTlsConfig {
     public static final Duration RELOAD_INTERVAL = Duration.ofSeconds(2);
@@ -30,9 +33,7 @@ public final class ReloadingTlsConfig {
     private volatile DnsTlsCredentials credentials;
     private volatile long checkedAtNanos;
 
-    /**
- * Created lazily for the first connection.
- */
+    /** Created lazily for the first connection. */
     private volatile Optional<TlsEngineFactory> engineFactory = Optional.empty();
 
     /** Guarded by this. */
@@ -47,11 +48,13 @@ public final class ReloadingTlsConfig {
     }
 
     /**
- * Loads the initial credentials.
- * @param files the certificate, the key and, optionally, the CA file for client certificates
- * @throws IOException with the name of the unusable file
- */
-    static ReloadingTlsConfig load(List<Path> files, TlsClientAuthMode clientAuth) throws IOException {
+     * Loads the initial credentials.
+     *
+     * @param files the certificate, the key and, optionally, the CA file for client certificates
+     * @throws IOException with the name of the unusable file
+     */
+    static ReloadingTlsConfig load(List<Path> files, TlsClientAuthMode clientAuth)
+            throws IOException {
         return new ReloadingTlsConfig(files, clientAuth);
     }
 
@@ -60,8 +63,9 @@ public final class ReloadingTlsConfig {
     }
 
     /**
- * Returns the credentials for the next handshake. The instance stays the same until the files change.
- */
+     * Returns the credentials for the next handshake. The instance stays the same until the files
+     * change.
+     */
     public DnsTlsCredentials current() {
         if (System.nanoTime() - checkedAtNanos > RELOAD_INTERVAL.toNanos()) {
             reloadIfChanged();
@@ -70,9 +74,11 @@ public final class ReloadingTlsConfig {
     }
 
     /**
- * Creates a server-side engine with the {@link #current} credentials. The caller must release it if it is reference-counted.
- * @throws IOException if the certificate type is not supported
- */
+     * Creates a server-side engine with the {@link #current} credentials. The caller must release
+     * it if it is reference-counted.
+     *
+     * @throws IOException if the certificate type is not supported
+     */
     public SSLEngine newEngine() throws IOException {
         DnsTlsCredentials latest = current();
         Optional<TlsEngineFactory> factory = engineFactory;
@@ -121,7 +127,9 @@ public final class ReloadingTlsConfig {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof ReloadingTlsConfig tls && files.equals(tls.files) && clientAuth == tls.clientAuth;
+        return other instanceof ReloadingTlsConfig tls
+                && files.equals(tls.files)
+                && clientAuth == tls.clientAuth;
     }
 
     @Override

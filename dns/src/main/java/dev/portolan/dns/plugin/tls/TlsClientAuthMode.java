@@ -4,24 +4,19 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The values of the {@code client_auth} option, which correspond to Go's {@code tls.ClientAuthType}.
+ * The values of the {@code client_auth} option, which correspond to Go's {@code
+ * tls.ClientAuthType}.
  */
 public enum TlsClientAuthMode {
     NOCERT(Requirement.NONE, false),
-    /**
- * Requests a client certificate, but neither requires nor verifies it.
- */
+    /** Requests a client certificate, but neither requires nor verifies it. */
     REQUEST(Requirement.OPTIONAL, false),
-    /**
- * Requires a client certificate, but does not verify it.
- */
+    /** Requires a client certificate, but does not verify it. */
     REQUIRE(Requirement.REQUIRED, false),
     VERIFY_IF_GIVEN(Requirement.OPTIONAL, true),
     REQUIRE_AND_VERIFY(Requirement.REQUIRED, true);
 
-    /**
- * Specifies whether the handshake requests or requires a client certificate.
- */
+    /** Specifies whether the handshake requests or requires a client certificate. */
     public enum Requirement {
         NONE,
         OPTIONAL,
@@ -36,9 +31,7 @@ public enum TlsClientAuthMode {
         this.verified = verified;
     }
 
-    /**
- * Returns the mode for a Corefile keyword, or empty if it is unknown.
- */
+    /** Returns the mode for a Corefile keyword, or empty if it is unknown. */
     static Optional<TlsClientAuthMode> find(String keyword) {
         for (TlsClientAuthMode mode : values()) {
             if (mode.name().toLowerCase(Locale.ROOT).equals(keyword)) {
@@ -52,9 +45,7 @@ public enum TlsClientAuthMode {
         return requirement;
     }
 
-    /**
- * Returns true if a client certificate must be signed by a trusted certificate authority.
- */
+    /** Returns true if a client certificate must be signed by a trusted certificate authority. */
     boolean verified() {
         return verified;
     }

@@ -20,29 +20,37 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * Creates server-side TLS engines. Uses BoringSSL if its native library is available, because its handshakes cost a fraction of the JDK's.
+ * Creates server-side TLS engines. Uses BoringSSL if its native library is available, because its
+ * handshakes cost a fraction of the JDK's.
+ *
  * @param boring the BoringSSL context, or empty to use the JDK
  */
-record TlsEngineFactory(DnsTlsCredentials credentials, TlsClientAuthMode clients, Optional<SslContext> boring) {
+record TlsEngineFactory(
+        DnsTlsCredentials credentials, TlsClientAuthMode clients, Optional<SslContext> boring) {
     private static final Logger log = LoggerFactory.getLogger(TlsEngineFactory.class);
     private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
     /**
- * Creates a factory for the fastest available TLS implementation.
- * @throws IOException if the certificate type is not supported
- */
-    static TlsEngineFactory of(DnsTlsCredentials credentials, TlsClientAuthMode clientAuth) throws IOException {
+     * Creates a factory for the fastest available TLS implementation.
+     *
+     * @throws IOException if the certificate type is not supported
+     */
+    static TlsEngineFactory of(DnsTlsCredentials credentials, TlsClientAuthMode clientAuth)
+            throws IOException {
         if (!OpenSsl.isAvailable()) {
             log.info(
                     "event=dns.tls.engine library=jdk detail=\"{}\"",
                     OpenSsl.unavailabilityCause().toString());
             return new TlsEngineFactory(credentials, clientAuth, Optional.empty());
         }
-        return new TlsEngineFactory(credentials, clientAuth, Optional.of(createBoringSslContext(credentials, clientAuth)));
+        return new TlsEngineFactory(
+                credentials,
+                clientAuth,
+                Optional.of(createBoringSslContext(credentials, clientAuth)));
     }
 
-    private static SslContext createBoringSslContext(DnsTlsCredentials credentials, TlsClientAuthMode clientAuth)
-            throws SSLException {
+    private static SslContext createBoringSslContext(
+            DnsTlsCredentials credentials, TlsClientAuthMode clientAuth) throws SSLException {
         return SslContextBuilder.forServer(
                         credentials.key().getPrivateKey(TlsIdentity.ALIAS),
                         credentials.key().getCertificateChain(TlsIdentity.ALIAS))
@@ -59,8 +67,8 @@ record TlsEngineFactory(DnsTlsCredentials credentials, TlsClientAuthMode clients
     }
 
     /**
- * Creates the engine for one connection. The caller must release it if it is reference-counted.
- */
+     * Creates the engine for one connection. The caller must release it if it is reference-counted.
+     */
     SSLEngine newEngine() {
         if (boring.isPresent()) {
             return boring.get().newEngine(ByteBufAllocator.DEFAULT);

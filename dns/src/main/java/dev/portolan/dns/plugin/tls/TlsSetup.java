@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.tls;
 
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Parses the Corefile directive {@code tls CERT KEY [CA] { client_auth MODE }}.
- */
+/** Parses the Corefile directive {@code tls CERT KEY [CA] { client_auth MODE }}. */
 public final class TlsSetup implements PluginSetup {
     private static final Set<String> ACME_OPTIONS =
             Set.of("acme", "email", "ca", "storage", "ca_root", "resolver");
@@ -35,7 +33,8 @@ public final class TlsSetup implements PluginSetup {
         TlsClientAuthMode clientAuth = TlsClientAuthMode.NOCERT;
         for (Directive line : directive.block()) {
             if (ACME_OPTIONS.contains(line.keyword()) || line.keyword().equals("keylog")) {
-                throw line.error(line.keyword() + " is not available in Portolan: use tls CERT KEY [CA]");
+                throw line.error(
+                        line.keyword() + " is not available in Portolan: use tls CERT KEY [CA]");
             }
             if (!line.keyword().equals("client_auth")) {
                 throw line.error("unknown option '" + line.keyword() + "'");
@@ -43,8 +42,8 @@ public final class TlsSetup implements PluginSetup {
             String mode = line.singleArg();
             clientAuth =
                     TlsClientAuthMode.find(mode)
-                            .orElseThrow(() ->
-                                    line.error("unknown authentication type '" + mode + "'"));
+                            .orElseThrow(
+                                    () -> line.error("unknown authentication type '" + mode + "'"));
         }
         if (directive.args().size() < 2 || directive.args().size() > 3) {
             throw directive.wrongArguments();
@@ -54,7 +53,8 @@ public final class TlsSetup implements PluginSetup {
             ReloadingTlsConfig tls = ReloadingTlsConfig.load(files, clientAuth);
             input.context().configureListeners(options -> options.withTls(tls));
         } catch (IOException e) {
-            throw DirectiveArguments.error(directive.args().getFirst(), String.valueOf(e.getMessage()));
+            throw DirectiveArguments.error(
+                    directive.args().getFirst(), String.valueOf(e.getMessage()));
         }
         return Optional.empty();
     }

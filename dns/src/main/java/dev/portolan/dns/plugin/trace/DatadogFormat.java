@@ -15,7 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Encodes spans for the Datadog agent, grouped by trace. Datadog IDs have 64 bits, so the upper half of a trace ID travels in a tag.
+ * Encodes spans for the Datadog agent, grouped by trace. Datadog IDs have 64 bits, so the upper
+ * half of a trace ID travels in a tag.
+ *
  * @param analyticsRate the fraction of traces to analyze, from 0 to 1
  * @see <a href="https://docs.datadoghq.com/tracing/guide/send_traces_to_agent_by_api/">Datadog</a>
  */
@@ -39,7 +41,9 @@ record DatadogFormat(String serviceName, double analyticsRate) implements SpanFo
         String traceId = span.getTraceId();
         node.put("trace_id", parseHexId(traceId.substring(HEX_DIGITS_PER_ID)))
                 .put("span_id", parseHexId(span.getSpanId()))
-                .put("parent_id", parent.isValid() ? parseHexId(parent.getSpanId()) : BigInteger.ZERO)
+                .put(
+                        "parent_id",
+                        parent.isValid() ? parseHexId(parent.getSpanId()) : BigInteger.ZERO)
                 .put("name", span.getName())
                 .put("resource", span.getName())
                 .put("service", serviceName)

@@ -17,7 +17,8 @@ import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Exports spans as JSON over HTTP. A failed batch is dropped, and only the first of consecutive failures is logged.
+ * Exports spans as JSON over HTTP. A failed batch is dropped, and only the first of consecutive
+ * failures is logged.
  */
 final class JsonSpanExporter implements SpanExporter {
     private static final Logger log = LoggerFactory.getLogger(JsonSpanExporter.class);
@@ -35,9 +36,7 @@ final class JsonSpanExporter implements SpanExporter {
         this.format = format;
     }
 
-    /**
- * Sends a batch synchronously. This blocks only the span processor's own thread.
- */
+    /** Sends a batch synchronously. This blocks only the span processor's own thread. */
     @Override
     public CompletableResultCode export(Collection<SpanData> spans) {
         HttpRequest request =
@@ -46,7 +45,8 @@ final class JsonSpanExporter implements SpanExporter {
                         .header("content-type", "application/json")
                         .method(
                                 method,
-                                HttpRequest.BodyPublishers.ofString(format.encode(spans).toString()))
+                                HttpRequest.BodyPublishers.ofString(
+                                        format.encode(spans).toString()))
                         .build();
         try {
             int status = client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();

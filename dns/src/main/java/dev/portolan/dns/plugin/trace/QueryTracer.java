@@ -18,12 +18,11 @@ import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Optional;
 
 /**
- * The OpenTelemetry tracer of the {@code trace} plugin. Finished spans are exported in the background, and dropped if the collector is unavailable. Thread-safe.
+ * The OpenTelemetry tracer of the {@code trace} plugin. Finished spans are exported in the
+ * background, and dropped if the collector is unavailable. Thread-safe.
  */
 final class QueryTracer implements AutoCloseable {
-    /**
- * The name that CoreDNS uses.
- */
+    /** The name that CoreDNS uses. */
     private static final String QUERY_SPAN_NAME = "servedns";
 
     private final boolean sharesClientSpan;
@@ -46,7 +45,9 @@ final class QueryTracer implements AutoCloseable {
                                 BatchSpanProcessor.builder(createExporter(settings))
                                         .setMaxQueueSize(export.maxQueueSize())
                                         .setMaxExportBatchSize(
-                                                Math.min(export.maxBatchSize(), export.maxQueueSize()))
+                                                Math.min(
+                                                        export.maxBatchSize(),
+                                                        export.maxQueueSize()))
                                         .setScheduleDelay(export.batchInterval())
                                         .build())
                         .build();
@@ -62,35 +63,33 @@ final class QueryTracer implements AutoCloseable {
                     new JsonSpanExporter(
                             settings.url(),
                             "PUT",
-                            new DatadogFormat(settings.serviceName(), settings.export().analyticsRate()));
+                            new DatadogFormat(
+                                    settings.serviceName(), settings.export().analyticsRate()));
             case OTLP ->
                     OtlpHttpSpanExporter.builder().setEndpoint(settings.url().toString()).build();
         };
     }
 
-    /**
- * Starts the span of a query, continuing the client's trace if its headers carry one.
- */
+    /** Starts the span of a query, continuing the client's trace if its headers carry one. */
     Span startQuerySpan(Request request) {
         SpanBuilder span = tracer.spanBuilder(QUERY_SPAN_NAME).setSpanKind(SpanKind.SERVER);
-        Optional<SpanContext> clientSpan = TraceHeaderParser.parse(request.connectionInfo().headers());
+        Optional<SpanContext> clientSpan =
+                TraceHeaderParser.parse(request.connectionInfo().headers());
         if (clientSpan.isEmpty()) {
             return span.setNoParent().startSpan();
         }
         span.setParent(Context.root().with(Span.wrap(clientSpan.get())));
-        return sharesClientSpan ? idGenerator.withSpanId(clientSpan.get().getSpanId(), span::startSpan) : span.startSpan();
+        return sharesClientSpan
+                ? idGenerator.withSpanId(clientSpan.get().getSpanId(), span::startSpan)
+                : span.startSpan();
     }
 
-    /**
- * Starts a child of the current span.
- */
+    /** Starts a child of the current span. */
     Span startChildSpan(String name) {
         return tracer.spanBuilder(name).startSpan();
     }
 
-    /**
- * Flushes the queued spans, with a timeout, and stops the exporter.
- */
+    /** Flushes the queued spans, with a timeout, and stops the exporter. */
     @Override
     public void close() {
         provider.close();

@@ -6,9 +6,7 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 
 import java.util.Collection;
 
-/**
- * The JSON encoding of spans for one kind of trace collector.
- */
+/** The JSON encoding of spans for one kind of trace collector. */
 @FunctionalInterface
 interface SpanFormat {
     JsonNode encode(Collection<SpanData> spans);

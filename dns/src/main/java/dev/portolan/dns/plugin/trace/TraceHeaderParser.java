@@ -11,7 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Extracts the client's span context from HTTP headers: W3C Trace Context if present, and otherwise Zipkin's B3.
+ * Extracts the client's span context from HTTP headers: W3C Trace Context if present, and otherwise
+ * Zipkin's B3.
+ *
  * @see <a href="https://www.w3.org/TR/trace-context/">Trace Context</a>
  * @see <a href="https://github.com/openzipkin/b3-propagation">B3</a>
  */
@@ -23,11 +25,10 @@ final class TraceHeaderParser {
 
     private TraceHeaderParser() {}
 
-    /**
- * Returns the span context, or empty if the headers are missing or malformed.
- */
+    /** Returns the span context, or empty if the headers are missing or malformed. */
     static Optional<SpanContext> parse(Request.HttpHeaders headers) {
-        Optional<SpanContext> span = headers.first("traceparent").flatMap(TraceHeaderParser::parseTraceParent);
+        Optional<SpanContext> span =
+                headers.first("traceparent").flatMap(TraceHeaderParser::parseTraceParent);
         return (span.isPresent() ? span : parseB3(headers)).filter(SpanContext::isValid);
     }
 

@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.trace;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.IpLiteral;
-import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
@@ -18,20 +18,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The {@code trace} plugin: samples every Nth query, and records one span for the query and a nested span for each downstream plugin. Internal lookups join the trace of the query that caused them.
+ * The {@code trace} plugin: samples every Nth query, and records one span for the query and a
+ * nested span for each downstream plugin. Internal lookups join the trace of the query that caused
+ * them.
  */
 final class TracePlugin implements Plugin {
     /**
- * The metadata label of the trace ID, for example for {@code {/trace/traceid}} in a log format.
- */
+     * The metadata label of the trace ID, for example for {@code {/trace/traceid}} in a log format.
+     */
     private static final String TRACE_ID_LABEL = "trace/traceid";
 
     private final TraceSettings settings;
     private final AtomicLong queryCount = new AtomicLong();
 
-    /**
- * Null until the server has started.
- */
+    /** Null until the server has started. */
     private volatile @Nullable QueryTracer tracer;
 
     TracePlugin(TraceSettings settings) {
@@ -57,7 +57,9 @@ final class TracePlugin implements Plugin {
         }
         boolean sampled = queryCount.incrementAndGet() % settings.sampleEvery() == 0;
         try {
-            return sampled ? trace(current.startQuerySpan(request), request, next) : next.handle(request);
+            return sampled
+                    ? trace(current.startQuerySpan(request), request, next)
+                    : next.handle(request);
         } catch (WouldBlockSignal e) {
             queryCount.decrementAndGet();
             throw e;
@@ -90,7 +92,8 @@ final class TracePlugin implements Plugin {
             QueryTracer current = tracer;
             return current == null || !isWithinTrace()
                     ? handler.handle(request)
-                    : runInSpan(current.startChildSpan(plugin.name()), () -> handler.handle(request));
+                    : runInSpan(
+                            current.startChildSpan(plugin.name()), () -> handler.handle(request));
         };
     }
 
@@ -100,8 +103,9 @@ final class TracePlugin implements Plugin {
     }
 
     /**
- * Produces a response within a span. On {@link WouldBlockSignal} the query is retried on another thread, so the span is left unfinished and is never exported.
- */
+     * Produces a response within a span. On {@link WouldBlockSignal} the query is retried on
+     * another thread, so the span is left unfinished and is never exported.
+     */
     private static Reply runInSpan(Span span, ReplySupplier supplier) {
         try (Scope _ = span.makeCurrent()) {
             Reply reply = supplier.get();

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.trace;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.trace.TraceSettings.Collector;
 import dev.portolan.dns.plugin.trace.TraceSettings.ExportOptions;
 
@@ -17,7 +17,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code trace [TYPE] [ENDPOINT] { every N; service NAME; client_server [BOOL]; datadog_analytics_rate RATE; zipkin_max_backlog_size N; zipkin_max_batch_size N; zipkin_max_batch_interval DURATION }}.
+ * Parses the Corefile directive {@code trace [TYPE] [ENDPOINT] { every N; service NAME;
+ * client_server [BOOL]; datadog_analytics_rate RATE; zipkin_max_backlog_size N;
+ * zipkin_max_batch_size N; zipkin_max_batch_interval DURATION }}.
  */
 public final class TraceSetup implements PluginSetup {
     private static final String DEFAULT_SERVICE = "coredns";
@@ -51,7 +53,10 @@ public final class TraceSetup implements PluginSetup {
         ExportOptions export = ExportOptions.DEFAULT;
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
-                case "every" -> sampleEvery = DirectiveArguments.integer(singleArgument(line), 0, Integer.MAX_VALUE);
+                case "every" ->
+                        sampleEvery =
+                                DirectiveArguments.integer(
+                                        singleArgument(line), 0, Integer.MAX_VALUE);
                 case "service" -> service = line.singleArg();
                 case "client_server" -> sharesClientSpan = parseClientServer(line, collector);
                 default -> export = parseExportOption(directive, line, export, collector);
@@ -68,13 +73,17 @@ public final class TraceSetup implements PluginSetup {
             default ->
                     throw DirectiveArguments.error(
                             token,
-                            "tracing endpoint type '" + token.text() + "' is not supported; use zipkin, datadog or otlp (for Jaeger and the OpenTelemetry Collector)");
+                            "tracing endpoint type '"
+                                    + token.text()
+                                    + "' is not supported; use zipkin, datadog or otlp (for Jaeger"
+                                    + " and the OpenTelemetry Collector)");
         };
     }
 
     /**
- * Completes an endpoint to the collector's URL. As in CoreDNS, a Zipkin endpoint with a scheme is used unchanged.
- */
+     * Completes an endpoint to the collector's URL. As in CoreDNS, a Zipkin endpoint with a scheme
+     * is used unchanged.
+     */
     private static URI parseEndpoint(Collector collector, CorefileToken token) {
         String text = token.text();
         boolean hasScheme = text.toLowerCase(Locale.ROOT).matches("https?://.*");
@@ -103,7 +112,9 @@ public final class TraceSetup implements PluginSetup {
     private static RuntimeException invalidEndpoint(CorefileToken token) {
         return DirectiveArguments.error(
                 token,
-                "invalid endpoint \"" + token.text() + "\": expected HOST:PORT or http://HOST:PORT");
+                "invalid endpoint \""
+                        + token.text()
+                        + "\": expected HOST:PORT or http://HOST:PORT");
     }
 
     private static boolean parseClientServer(Directive line, Collector collector) {
@@ -154,9 +165,7 @@ public final class TraceSetup implements PluginSetup {
         };
     }
 
-    /**
- * Parses a size. As in CoreDNS, zero selects the default.
- */
+    /** Parses a size. As in CoreDNS, zero selects the default. */
     private static int parseSize(Directive line, int defaultSize) {
         int size = DirectiveArguments.integer(singleArgument(line), 0, Integer.MAX_VALUE);
         return size == 0 ? defaultSize : size;

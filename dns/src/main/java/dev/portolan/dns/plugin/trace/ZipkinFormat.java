@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Encodes spans in Zipkin's JSON format.
+ *
  * @see <a href="https://zipkin.io/zipkin-api/">Zipkin API, version 2</a>
  */
 record ZipkinFormat(String serviceName) implements SpanFormat {

@@ -23,7 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends NOTIFY messages to secondaries when a zone changes (RFC 1996). Each pair of zone and secondary has at most one NOTIFY in flight, on its own thread. Changes that arrive in the meantime are coalesced.
+ * Sends NOTIFY messages to secondaries when a zone changes (RFC 1996). Each pair of zone and
+ * secondary has at most one NOTIFY in flight, on its own thread. Changes that arrive in the
+ * meantime are coalesced.
  */
 final class NotifySender {
     private static final Logger log = LoggerFactory.getLogger(NotifySender.class);
@@ -33,14 +35,10 @@ final class NotifySender {
 
     private final List<TransferRule> rules;
 
-    /**
- * Counts changes per target. An entry exists only while a thread is notifying that target.
- */
+    /** Counts changes per target. An entry exists only while a thread is notifying that target. */
     private final Map<Target, Integer> pendingChanges = new ConcurrentHashMap<>();
 
-    /**
- * A zone and one of its secondaries.
- */
+    /** A zone and one of its secondaries. */
     private record Target(DomainName zone, InetSocketAddress server) {}
 
     NotifySender(List<TransferRule> rules) {
@@ -53,7 +51,9 @@ final class NotifySender {
             for (InetSocketAddress server : rule.get().notifyTargets()) {
                 var target = new Target(zone, server);
                 if (pendingChanges.merge(target, 1, Integer::sum) == 1) {
-                    Thread.ofVirtual().name("dns-notify").start(() -> notifyUntilCurrent(target, rule.get()));
+                    Thread.ofVirtual()
+                            .name("dns-notify")
+                            .start(() -> notifyUntilCurrent(target, rule.get()));
                 }
             }
         }
@@ -67,9 +67,7 @@ final class NotifySender {
         } while (!pendingChanges.remove(target, covered));
     }
 
-    /**
- * Retries with exponential backoff, because the secondary may still be starting.
- */
+    /** Retries with exponential backoff, because the secondary may still be starting. */
     private static void notifyWithRetries(Target target, TransferRule rule) {
         String lastError = "";
         Duration backoff = INITIAL_BACKOFF;
@@ -78,7 +76,9 @@ final class NotifySender {
                 int code = send(target, rule).getRcode();
                 if (code == Rcode.NOERROR) {
                     log.debug(
-                            "event=dns.notify.sent zone={} server={}", target.zone(), target.server());
+                            "event=dns.notify.sent zone={} server={}",
+                            target.zone(),
+                            target.server());
                     return;
                 }
                 lastError = Rcode.string(code);

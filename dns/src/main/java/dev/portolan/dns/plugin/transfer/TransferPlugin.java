@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.transfer;
 
+import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.QueryMetadata;
-import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.ExtendedError;
@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code transfer} plugin: authorizes AXFR and IXFR requests by client address. The downstream plugin that owns the zone sends the data, and only if this plugin has marked the request as allowed.
+ * The {@code transfer} plugin: authorizes AXFR and IXFR requests by client address. The downstream
+ * plugin that owns the zone sends the data, and only if this plugin has marked the request as
+ * allowed.
  */
 final class TransferPlugin implements Plugin {
     private final List<TransferRule> rules;
@@ -51,9 +53,7 @@ final class TransferPlugin implements Plugin {
         return next.handle(request);
     }
 
-    /**
- * Returns the rule with the longest zone that contains the name. The first rule wins a tie.
- */
+    /** Returns the rule with the longest zone that contains the name. The first rule wins a tie. */
     static Optional<TransferRule> findRule(List<TransferRule> rules, DomainName name) {
         Optional<TransferRule> best = Optional.empty();
         int longest = -1;

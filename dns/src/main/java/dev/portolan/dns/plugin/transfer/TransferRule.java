@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A parsed {@code transfer} directive: the clients that may transfer some zones, and the secondaries to notify.
+ * A parsed {@code transfer} directive: the clients that may transfer some zones, and the
+ * secondaries to notify.
+ *
  * @param allowsAll whether every client is allowed ({@code to *})
  * @param notifySource the local address from which NOTIFY messages are sent
  * @param key the TSIG key that signs NOTIFY messages
@@ -29,9 +31,7 @@ record TransferRule(
         notifyTargets = List.copyOf(notifyTargets);
     }
 
-    /**
- * Returns the label count of the longest zone that contains the name, or -1 if none does.
- */
+    /** Returns the label count of the longest zone that contains the name, or -1 if none does. */
     int longestMatch(DomainName name) {
         int longest = -1;
         for (DomainName zone : zones) {

@@ -1,13 +1,13 @@
 package dev.portolan.dns.plugin.transfer;
 
 import dev.portolan.discovery.client.Cidr;
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.UpstreamAddresses;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.tsig.TsigKeys;
 import dev.portolan.model.net.HostPort;
 
@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code transfer [ZONES...] { to ADDRESS...; source ADDRESS; key NAME [ALGORITHM] }}. Each occurrence defines one rule.
+ * Parses the Corefile directive {@code transfer [ZONES...] { to ADDRESS...; source ADDRESS; key
+ * NAME [ALGORITHM] }}. Each occurrence defines one rule.
  */
 public final class TransferSetup implements PluginSetup {
     private static final int DNS_PORT = 53;
@@ -38,7 +39,10 @@ public final class TransferSetup implements PluginSetup {
         }
         if (rules.stream().anyMatch(rule -> !rule.notifyTargets().isEmpty())) {
             input.context()
-                    .addTask(() -> input.context().zoneChanges().subscribe(new NotifySender(rules)::onZoneChanged));
+                    .addTask(() ->
+                            input.context()
+                                    .zoneChanges()
+                                    .subscribe(new NotifySender(rules)::onZoneChanged));
         }
         return Optional.of(new TransferPlugin(rules));
     }
@@ -83,7 +87,12 @@ public final class TransferSetup implements PluginSetup {
             throw directive.error("'to' is required");
         }
         return new TransferRule(
-                input.zonesOrBlock(directive.args()), allowsAll, allowedNetworks, notifyTargets, notifySource, key);
+                input.zonesOrBlock(directive.args()),
+                allowsAll,
+                allowedNetworks,
+                notifyTargets,
+                notifySource,
+                key);
     }
 
     private static HostPort parseServer(CorefileToken token) {

@@ -8,7 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses TSIG keys in BIND's {@code named.conf} syntax: {@code key "NAME" { algorithm X; secret "KEY"; };}.
+ * Parses TSIG keys in BIND's {@code named.conf} syntax: {@code key "NAME" { algorithm X; secret
+ * "KEY"; };}.
  */
 final class TsigKeyFileParser {
     private static final Pattern TOKEN =
@@ -31,9 +32,10 @@ final class TsigKeyFileParser {
     }
 
     /**
- * Returns the secrets by key name, without decoding either.
- * @throws IllegalArgumentException on a syntax error
- */
+     * Returns the secrets by key name, without decoding either.
+     *
+     * @throws IllegalArgumentException on a syntax error
+     */
     static Map<String, String> parse(String text) {
         return new TsigKeyFileParser(text).parseKeys();
     }
@@ -72,8 +74,7 @@ final class TsigKeyFileParser {
     private void expect(String token) {
         String found = next("\"" + token + "\"");
         if (!found.equals(token)) {
-            throw new IllegalArgumentException(
-                    "expected \"" + token + "\", got \"" + found + "\"");
+            throw new IllegalArgumentException("expected \"" + token + "\", got \"" + found + "\"");
         }
     }
 

@@ -17,16 +17,16 @@ import java.util.Optional;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The TSIG keys of a server block, used to verify queries and to sign the requests that plugins send.
+ * The TSIG keys of a server block, used to verify queries and to sign the requests that plugins
+ * send.
+ *
  * @param secrets the secrets by key name
  */
 public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
     private static final String DEFAULT_ALGORITHM = "hmac-sha256";
     private static final byte[] NO_SECRET = {};
 
-    /**
- * The Java names of the algorithms in RFC 8945 §6. MD5 is not supported.
- */
+    /** The Java names of the algorithms in RFC 8945 §6. MD5 is not supported. */
     private static final Map<Name, String> JCA_ALGORITHMS =
             Map.of(
                     TSIG.HMAC_SHA1, "HmacSHA1",
@@ -40,8 +40,9 @@ public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
     }
 
     /**
- * Resolves another plugin's {@code key NAME [ALGORITHM]} option against the keys of the {@code tsig} plugin.
- */
+     * Resolves another plugin's {@code key NAME [ALGORITHM]} option against the keys of the {@code
+     * tsig} plugin.
+     */
     public static TSIG parseKeyOption(SetupInput input, Directive line) {
         if (line.args().isEmpty() || line.args().size() > 2) {
             throw line.wrongArguments();
@@ -68,9 +69,7 @@ public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
         }
     }
 
-    /**
- * Returns the key, or empty if the name is unknown or the algorithm is not supported.
- */
+    /** Returns the key, or empty if the name is unknown or the algorithm is not supported. */
     Optional<TSIG> find(Name name, Name algorithm) {
         byte[] secret = secrets.getOrDefault(DomainName.ofWire(name.toWire()), NO_SECRET);
         String jcaName = JCA_ALGORITHMS.getOrDefault(algorithm, "");

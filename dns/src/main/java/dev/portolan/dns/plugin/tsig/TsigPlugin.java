@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.tsig;
 
-import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.ExtendedError;
 import dev.portolan.dns.wire.Query;
@@ -13,7 +13,8 @@ import org.xbill.DNS.Rcode;
 import java.time.InstantSource;
 
 /**
- * The {@code tsig} plugin (RFC 8945): verifies signed queries and signs their responses with the same key. Refuses unsigned queries that require a signature.
+ * The {@code tsig} plugin (RFC 8945): verifies signed queries and signs their responses with the
+ * same key. Refuses unsigned queries that require a signature.
  */
 final class TsigPlugin implements Plugin {
     private final TsigSettings settings;
@@ -39,7 +40,10 @@ final class TsigPlugin implements Plugin {
         if (query.signed().isEmpty()) {
             return settings.mustBeSigned(query)
                     ? Reply.failure(
-                            ResponseCode.REFUSED, ExtendedError.PROHIBITED, name(), "the query requires a TSIG signature")
+                            ResponseCode.REFUSED,
+                            ExtendedError.PROHIBITED,
+                            name(),
+                            "the query requires a TSIG signature")
                     : next.handle(request);
         }
         TsigSigner signer = TsigSigner.verify(query.signed().get(), keys);

@@ -1,11 +1,11 @@
 package dev.portolan.dns.plugin.tsig;
 
-import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.CorefileToken;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.wire.DomainName;
 
 import org.slf4j.Logger;
@@ -26,7 +26,8 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * Parses the Corefile directive {@code tsig [ZONES...] { secret NAME KEY; secrets FILE; require TYPE...|all|none; require_opcode OPCODE...|all|none }}.
+ * Parses the Corefile directive {@code tsig [ZONES...] { secret NAME KEY; secrets FILE; require
+ * TYPE...|all|none; require_opcode OPCODE...|all|none }}.
  */
 public final class TsigSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(TsigSetup.class);
@@ -64,7 +65,8 @@ public final class TsigSetup implements PluginSetup {
         return Optional.of(new TsigPlugin(settings, input.services().clock()));
     }
 
-    private static void readKeyFile(Map<DomainName, byte[]> keys, Directive line, SetupInput input) {
+    private static void readKeyFile(
+            Map<DomainName, byte[]> keys, Directive line, SetupInput input) {
         String file = line.singleArg();
         try {
             TsigKeyFileParser.parse(Files.readString(input.resolvePath(file)))
@@ -75,8 +77,9 @@ public final class TsigSetup implements PluginSetup {
     }
 
     /**
- * Adds a key. CoreDNS accepts any text as a secret, so invalid Base64 is logged and skipped instead of rejected.
- */
+     * Adds a key. CoreDNS accepts any text as a secret, so invalid Base64 is logged and skipped
+     * instead of rejected.
+     */
     private static void addKey(
             Map<DomainName, byte[]> keys, Directive line, String name, String secret) {
         try {

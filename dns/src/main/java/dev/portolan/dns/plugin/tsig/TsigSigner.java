@@ -17,7 +17,9 @@ import java.util.Optional;
 
 /**
  * The result of verifying a query's TSIG record, and the signer of the response (RFC 8945).
- * @param previousTsig the TSIG record of the query or, in a multi-message response, of the previous message
+ *
+ * @param previousTsig the TSIG record of the query or, in a multi-message response, of the previous
+ *     message
  * @param isContinuation whether an earlier message of the response has been signed
  * @param key the shared key, or empty if it is unknown
  * @param error {@link Rcode#NOERROR}, BADKEY, BADSIG or BADTIME
@@ -35,9 +37,10 @@ record TsigSigner(
     private static final int ARCOUNT_OFFSET = 10;
 
     /**
- * Verifies a signed query.
- * @throws IllegalStateException if dnsjava cannot parse the message
- */
+     * Verifies a signed query.
+     *
+     * @throws IllegalStateException if dnsjava cannot parse the message
+     */
     static TsigSigner verify(SignedMessage query, TsigKeys keys) {
         byte[] bytes = query.toWire();
         try {
@@ -54,7 +57,10 @@ record TsigSigner(
 
     @Override
     public int maxBytes() {
-        return FIXED_RECORD_BYTES + MAX_MAC_BYTES + previousTsig.getName().length() + previousTsig.getAlgorithm().length();
+        return FIXED_RECORD_BYTES
+                + MAX_MAC_BYTES
+                + previousTsig.getName().length()
+                + previousTsig.getAlgorithm().length();
     }
 
     @Override
@@ -62,8 +68,7 @@ record TsigSigner(
         byte[] unsigned = Arrays.copyOf(message, length);
         byte[] record = createTsigRecord(unsigned).toWire(Section.ADDITIONAL);
         System.arraycopy(record, 0, message, length, record.length);
-        int count =
-                (message[ARCOUNT_OFFSET] & 0xff) << 8 | (message[ARCOUNT_OFFSET + 1] & 0xff);
+        int count = (message[ARCOUNT_OFFSET] & 0xff) << 8 | (message[ARCOUNT_OFFSET + 1] & 0xff);
         message[ARCOUNT_OFFSET] = (byte) ((count + 1) >> 8);
         message[ARCOUNT_OFFSET + 1] = (byte) (count + 1);
         return length + record.length;
@@ -80,11 +85,14 @@ record TsigSigner(
     }
 
     /**
- * Builds the response's TSIG record. The MAC is empty if the query had a bad key or signature (RFC 8945 §5.3.2).
- */
+     * Builds the response's TSIG record. The MAC is empty if the query had a bad key or signature
+     * (RFC 8945 §5.3.2).
+     */
     private TSIGRecord createTsigRecord(byte[] message) {
         if (key.isPresent() && error != Rcode.BADSIG) {
-            return key.get().generate(new Message(messageId), message, error, previousTsig, !isContinuation);
+            return key.get()
+                    .generate(
+                            new Message(messageId), message, error, previousTsig, !isContinuation);
         }
         return new TSIGRecord(
                 previousTsig.getName(),

@@ -1,5 +1,6 @@
 /**
- * The {@code tsig} plugin, which verifies TSIG signatures on queries and signs the responses (RFC 8945).
+ * The {@code tsig} plugin, which verifies TSIG signatures on queries and signs the responses (RFC
+ * 8945).
  */
 @NullMarked
 package dev.portolan.dns.plugin.tsig;

@@ -4,7 +4,8 @@ import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 
 /**
- * Publishes the name of the matching view as the query metadata {@code view/name}. {@link ViewSetup} registers the filter itself.
+ * Publishes the name of the matching view as the query metadata {@code view/name}. {@link
+ * ViewSetup} registers the filter itself.
  */
 final class ViewPlugin implements Plugin {
     private static final String METADATA_LABEL = "view/name";

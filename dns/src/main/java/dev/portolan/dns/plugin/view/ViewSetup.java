@@ -2,9 +2,9 @@ package dev.portolan.dns.plugin.view;
 
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.expression.CompiledExpression;
+import dev.portolan.dns.expression.ExpressionEnvironment;
 import dev.portolan.dns.expression.ExpressionException;
 import dev.portolan.dns.expression.QueryFunctions;
-import dev.portolan.dns.expression.ExpressionEnvironment;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.Request;
@@ -16,10 +16,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Parses the Corefile directive {@code view NAME { expr EXPRESSION }}, which restricts a server block to matching queries.
+ * Parses the Corefile directive {@code view NAME { expr EXPRESSION }}, which restricts a server
+ * block to matching queries.
  */
 public final class ViewSetup implements PluginSetup {
-    private static final ExpressionEnvironment<Request> ENVIRONMENT = QueryFunctions.environment(Function.identity());
+    private static final ExpressionEnvironment<Request> ENVIRONMENT =
+            QueryFunctions.environment(Function.identity());
 
     @Override
     public String name() {
@@ -50,9 +52,7 @@ public final class ViewSetup implements PluginSetup {
         }
     }
 
-    /**
- * Evaluates the conditions. Runs for every query that could be routed to this server block.
- */
+    /** Evaluates the conditions. Runs for every query that could be routed to this server block. */
     private static boolean allMatch(List<CompiledExpression<Request>> conditions, Request request) {
         for (CompiledExpression<Request> condition : conditions) {
             if (!condition.isTrue(request)) {

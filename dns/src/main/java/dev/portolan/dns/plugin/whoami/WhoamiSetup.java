@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.whoami;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.QueryHandler;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
+import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.SetupInput;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets up the {@code whoami} plugin, which returns the client's address and port in the additional section.
+ * Sets up the {@code whoami} plugin, which returns the client's address and port in the additional
+ * section.
  */
 public final class WhoamiSetup implements PluginSetup {
     @Override
@@ -47,7 +48,9 @@ public final class WhoamiSetup implements PluginSetup {
             List<ResourceRecord> additional =
                     name.length() + 1 + protocol.length() > DomainName.MAX_LENGTH
                             ? List.of(addressRecord)
-                            : List.of(addressRecord, portRecord(name, protocol, request.client().getPort()));
+                            : List.of(
+                                    addressRecord,
+                                    portRecord(name, protocol, request.client().getPort()));
             return Reply.answer(name(), List.of(), additional).forThisClientOnly();
         }
 

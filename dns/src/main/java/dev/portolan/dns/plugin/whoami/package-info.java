@@ -1,6 +1,4 @@
-/**
- * The {@code whoami} plugin, which returns the client's own address and port.
- */
+/** The {@code whoami} plugin, which returns the client's own address and port. */
 @NullMarked
 package dev.portolan.dns.plugin.whoami;
 

@@ -35,12 +35,14 @@ class AutoPluginTest {
     @TempDir private Path directory;
 
     static List<JsonNode> cases() {
-        return ConformanceCases.select("dns-cases.json", json -> json.path("kind").asText().equals("auto"));
+        return ConformanceCases.select(
+                "dns-cases.json", json -> json.path("kind").asText().equals("auto"));
     }
 
     /**
- * In each case, {@code names} lists the zone files and {@code origins} lists the directive's zones.
- */
+     * In each case, {@code names} lists the zone files and {@code origins} lists the directive's
+     * zones.
+     */
     @ParameterizedTest
     @MethodSource("cases")
     @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")

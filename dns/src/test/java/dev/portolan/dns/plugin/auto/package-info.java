@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code auto} plugin.
- */
+/** Tests of the {@code auto} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.auto;
 

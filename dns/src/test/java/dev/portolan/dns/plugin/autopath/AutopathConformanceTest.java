@@ -99,8 +99,9 @@ class AutopathConformanceTest {
     }
 
     /**
- * Without this check, a client could reach a blocked name through the search path (case dns-00952).
- */
+     * Without this check, a client could reach a blocked name through the search path (case
+     * dns-00952).
+     */
     @Test
     void aclAppliesToExpandedNames() throws IOException {
         Path resolvConf = writeResolvConf("public.example com");
@@ -126,7 +127,9 @@ class AutopathConformanceTest {
 
     private TestPluginChain chain(String searchDomains) throws IOException {
         return TestPluginChain.of(
-                ". {\nautopath " + writeResolvConf(searchDomains) + "\n}", KubernetesSource.NONE, this::answer);
+                ". {\nautopath " + writeResolvConf(searchDomains) + "\n}",
+                KubernetesSource.NONE,
+                this::answer);
     }
 
     private Path writeResolvConf(String searchDomains) throws IOException {

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code autopath} plugin.
- */
+/** Tests of the {@code autopath} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.autopath;
 

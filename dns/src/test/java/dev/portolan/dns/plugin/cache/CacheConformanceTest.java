@@ -38,11 +38,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks cacheability, TTLs and stale serving against the test tables of CoreDNS's {@code cache} plugin.
+ * Checks cacheability, TTLs and stale serving against the test tables of CoreDNS's {@code cache}
+ * plugin.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class CacheConformanceTest {
-    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("cache-excluded.txt");
+    private static final Map<String, String> EXCLUDED =
+            ConformanceCases.exclusions("cache-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final Instant TABLE_TIME = Instant.parse("2017-04-21T09:51:21Z");
     private static final String TABLE_SETTINGS =
@@ -54,8 +56,9 @@ class CacheConformanceTest {
             """;
 
     /**
- * The table rows whose response must not be cached, with the reason. The extracted cases lack this information.
- */
+     * The table rows whose response must not be cached, with the reason. The extracted cases lack
+     * this information.
+     */
     private static final Map<Integer, String> UNCACHED_ROWS =
             Map.of(
                     2, "truncated",
@@ -74,7 +77,8 @@ class CacheConformanceTest {
     }
 
     private static Stream<Case> select(String caseKind) {
-        return ConformanceCases.select("dns-cases.json", node -> node.path("kind").asText().equals(caseKind))
+        return ConformanceCases.select(
+                        "dns-cases.json", node -> node.path("kind").asText().equals(caseKind))
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);
@@ -92,7 +96,9 @@ class CacheConformanceTest {
         Reply second = cache.resolve(query);
 
         boolean cached =
-                isKeyCase ? query.equals(Query.of(query.name(), RecordType.A)) : testCase.isCached();
+                isKeyCase
+                        ? query.equals(Query.of(query.name(), RecordType.A))
+                        : testCase.isCached();
         assertThat(cache.upstreamQueries()).isEqualTo(cached ? 1 : 2);
         if (cached) {
             assertThat(second.source()).isEqualTo("cache");
@@ -188,9 +194,7 @@ class CacheConformanceTest {
                 .containsExactly(60L);
     }
 
-    /**
- * Returns a cache that holds one entry and whose upstream now answers SERVFAIL.
- */
+    /** Returns a cache that holds one entry and whose upstream now answers SERVFAIL. */
     private static CachePluginFixture primedCache(String settings, int code, long ttl) {
         Function<Query, Reply> first =
                 code == ResponseCode.NOERROR
@@ -202,9 +206,7 @@ class CacheConformanceTest {
         return cache;
     }
 
-    /**
- * Parses a Go expression such as {@code $2 * time.Minute}.
- */
+    /** Parses a Go expression such as {@code $2 * time.Minute}. */
     private static Duration parseGoDuration(String text) {
         String[] parts = text.replace("$", "").split(" \\* ");
         return Duration.ofSeconds(
@@ -231,7 +233,8 @@ class CacheConformanceTest {
                 flags.path("do").asBoolean()
                         ? Optional.of(new Query.Edns(4096, 0, true, List.of()))
                         : Optional.empty();
-        return query.withEdns(edns).withFlag(HeaderFlags.CHECKING_DISABLED, flags.path("cd").asBoolean());
+        return query.withEdns(edns)
+                .withFlag(HeaderFlags.CHECKING_DISABLED, flags.path("cd").asBoolean());
     }
 
     private static Reply message(JsonNode json) {

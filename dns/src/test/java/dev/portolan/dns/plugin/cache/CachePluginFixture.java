@@ -27,9 +27,10 @@ final class CachePluginFixture {
     private volatile Function<Query, Reply> upstream;
 
     /**
- * Sets up the plugin.
- * @param lines the contents of the directive's block
- */
+     * Sets up the plugin.
+     *
+     * @param lines the contents of the directive's block
+     */
     CachePluginFixture(String lines, Instant start, Function<Query, Reply> upstream) {
         this.now = start;
         this.upstream = upstream;
@@ -49,9 +50,7 @@ final class CachePluginFixture {
         upstream = responder;
     }
 
-    /**
- * Returns the number of queries that reached the upstream.
- */
+    /** Returns the number of queries that reached the upstream. */
     int upstreamQueries() {
         return upstreamQueries.get();
     }

@@ -19,15 +19,14 @@ import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 
-/**
- * Tests stale serving, prefetching and response reuse in the {@code cache} plugin.
- */
+/** Tests stale serving, prefetching and response reuse in the {@code cache} plugin. */
 class CacheRefreshIT {
     private static final String NAME = "www.example.org.";
 
     @Test
     void marksStaleAnswerAndRefreshesInBackground() {
-        CachePluginFixture cache = cacheWithExpiredEntry("serve_stale", CachePluginFixture.address(60));
+        CachePluginFixture cache =
+                cacheWithExpiredEntry("serve_stale", CachePluginFixture.address(60));
         cache.answerWith(CachePluginFixture.address(90));
 
         Reply stale = cache.resolve(NAME);
@@ -60,7 +59,8 @@ class CacheRefreshIT {
     @Test
     void backsOffAfterFailedRefresh() {
         CachePluginFixture cache =
-                cacheWithExpiredEntry("serve_stale 1h verify 0 0 30s", CachePluginFixture.address(60));
+                cacheWithExpiredEntry(
+                        "serve_stale 1h verify 0 0 30s", CachePluginFixture.address(60));
         cache.answerWith(CachePluginFixture.servfail());
 
         cache.resolve(NAME);
@@ -74,7 +74,8 @@ class CacheRefreshIT {
 
     @Test
     void servesStaleAnswerWhenVerifyTimesOut() {
-        CachePluginFixture cache = cacheWithExpiredEntry("serve_stale 1h verify 10ms", CachePluginFixture.address(60));
+        CachePluginFixture cache =
+                cacheWithExpiredEntry("serve_stale 1h verify 10ms", CachePluginFixture.address(60));
         var release = new CountDownLatch(1);
         cache.answerWith(query -> {
             try {
@@ -105,7 +106,8 @@ class CacheRefreshIT {
 
     @Test
     void newerNxdomainReplacesStaleAnswerByDefault() {
-        CachePluginFixture cache = cacheWithExpiredEntry("serve_stale 1h verify", CachePluginFixture.address(60));
+        CachePluginFixture cache =
+                cacheWithExpiredEntry("serve_stale 1h verify", CachePluginFixture.address(60));
         cache.answerWith(CachePluginFixture.negative(ResponseCode.NXDOMAIN, 60));
 
         assertThat(cache.resolve(NAME).code()).isEqualTo(ResponseCode.NXDOMAIN);
@@ -123,7 +125,9 @@ class CacheRefreshIT {
         assertThat(cache.upstreamQueries()).isEqualTo(1);
 
         cache.advance(Duration.ofSeconds(31));
-        assertThat(cache.resolve(NAME).answers()).extracting(ResourceRecord::ttl).containsExactly(29L);
+        assertThat(cache.resolve(NAME).answers())
+                .extracting(ResourceRecord::ttl)
+                .containsExactly(29L);
 
         Awaitility.await()
                 .untilAsserted(() ->
@@ -166,7 +170,8 @@ class CacheRefreshIT {
         return (reply.flags() & HeaderFlags.AUTHENTIC_DATA) != 0;
     }
 
-    private static CachePluginFixture cacheWithExpiredEntry(String settings, Function<Query, Reply> initialUpstream) {
+    private static CachePluginFixture cacheWithExpiredEntry(
+            String settings, Function<Query, Reply> initialUpstream) {
         var cache = new CachePluginFixture(settings, Instant.EPOCH, initialUpstream);
         cache.resolve(NAME);
         cache.advance(Duration.ofSeconds(90));

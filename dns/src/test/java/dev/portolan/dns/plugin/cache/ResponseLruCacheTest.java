@@ -29,7 +29,8 @@ class ResponseLruCacheTest {
         for (int i = 0; i < 10_000; i++) {
             cache.put(
                     ResponseLruCache.Key.of(Query.of(DomainName.parse("n" + i), RecordType.TXT)),
-                    new ResponseCacheEntry(reply, CacheCategory.POSITIVE, true, 0, 1, Optional.empty()));
+                    new ResponseCacheEntry(
+                            reply, CacheCategory.POSITIVE, true, 0, 1, Optional.empty()));
         }
         assertThat(cache.size()).isEqualTo(expected);
     }

@@ -17,7 +17,8 @@ class ServeStaleParserTest {
         "serve_stale 1h immediate 10s, RFC,     10",
         "serve_stale 1h verify 1s,     RFC,     30",
     })
-    void staleTtlDefaultsToZeroOrThirtySecondsWhenStrict(String line, AnswerRules rules, long seconds) {
+    void staleTtlDefaultsToZeroOrThirtySecondsWhenStrict(
+            String line, AnswerRules rules, long seconds) {
         Directive cache =
                 Corefile.parse(". {\ncache {\n" + line + "\n}\n}")
                         .blocks()
@@ -25,6 +26,7 @@ class ServeStaleParserTest {
                         .named("cache")
                         .getFirst();
 
-        assertThat(ServeStaleParser.parse(cache.block().getFirst(), rules).ttlSeconds()).isEqualTo(seconds);
+        assertThat(ServeStaleParser.parse(cache.block().getFirst(), rules).ttlSeconds())
+                .isEqualTo(seconds);
     }
 }

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code cache} plugin.
- */
+/** Tests of the {@code cache} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.cache;
 

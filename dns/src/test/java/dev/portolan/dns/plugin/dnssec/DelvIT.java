@@ -30,9 +30,7 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Validates signed responses with BIND's {@code delv}.
- */
+/** Validates signed responses with BIND's {@code delv}. */
 @Timeout(60)
 class DelvIT {
     @TempDir Path directory;
@@ -47,8 +45,10 @@ class DelvIT {
     @BeforeEach
     void start() throws Exception {
         DNSKEYRecord keySigningKey =
-                DnssecKeyFiles.write(directory.resolve("Kksk"), "clusterset.local.", DnssecKeyFiles.KSK_FLAGS);
-        DnssecKeyFiles.write(directory.resolve("Kzsk"), "clusterset.local.", DnssecKeyFiles.ZSK_FLAGS);
+                DnssecKeyFiles.write(
+                        directory.resolve("Kksk"), "clusterset.local.", DnssecKeyFiles.KSK_FLAGS);
+        DnssecKeyFiles.write(
+                directory.resolve("Kzsk"), "clusterset.local.", DnssecKeyFiles.ZSK_FLAGS);
         Files.writeString(
                 directory.resolve("anchors.conf"),
                 "trust-anchors { \"clusterset.local.\" static-key 257 3 13 \"%s\"; };\n"
@@ -72,7 +72,9 @@ class DelvIT {
                                     portolan
                                 }
                                 """
-                                        .formatted(directory.resolve("Kksk"), directory.resolve("Kzsk"))),
+                                        .formatted(
+                                                directory.resolve("Kksk"),
+                                                directory.resolve("Kzsk"))),
                         store,
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         Clock.systemUTC(),

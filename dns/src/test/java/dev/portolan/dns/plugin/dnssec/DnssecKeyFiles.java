@@ -15,9 +15,7 @@ import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 
-/**
- * Generates test key pairs in the file format of {@code dnssec-keygen}.
- */
+/** Generates test key pairs in the file format of {@code dnssec-keygen}. */
 public final class DnssecKeyFiles {
     public static final int ZSK_FLAGS = 256;
     public static final int KSK_FLAGS = 257;
@@ -42,7 +40,8 @@ public final class DnssecKeyFiles {
                             DNSSEC.Algorithm.ECDSAP256SHA256,
                             pair.getPublic());
         } catch (DNSSEC.DNSSECException e) {
-            throw new IllegalStateException("cannot encode the generated ECDSA key as a DNSKEY record", e);
+            throw new IllegalStateException(
+                    "cannot encode the generated ECDSA key as a DNSKEY record", e);
         }
         Files.writeString(
                 Path.of(file + ".key"),
@@ -57,7 +56,8 @@ public final class DnssecKeyFiles {
                 Path.of(file + ".private"),
                 "Private-key-format: v1.3\nAlgorithm: 13 (ECDSAP256SHA256)\nPrivateKey: "
                         + Base64.getEncoder()
-                                .encodeToString(toFixedWidth(((ECPrivateKey) pair.getPrivate()).getS()))
+                                .encodeToString(
+                                        toFixedWidth(((ECPrivateKey) pair.getPrivate()).getS()))
                         + "\n");
         return key;
     }

@@ -42,7 +42,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Checks signed answers and denials against CoreDNS's test tables. The cases include no private key, so the test compares which RRsets are signed and verifies the signatures with a generated key.
+ * Checks signed answers and denials against CoreDNS's test tables. The cases include no private
+ * key, so the test compares which RRsets are signed and verifies the signatures with a generated
+ * key.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class SigningConformanceTest {

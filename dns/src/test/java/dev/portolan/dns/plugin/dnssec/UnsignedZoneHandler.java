@@ -23,7 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A stand-in for the {@code file} plugin that answers from an unsigned zone, using dnsjava's lookup.
+ * A stand-in for the {@code file} plugin that answers from an unsigned zone, using dnsjava's
+ * lookup.
  */
 final class UnsignedZoneHandler implements QueryHandler {
     private final Zone zone;

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code dnssec} plugin.
- */
+/** Tests of the {@code dnssec} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.dnssec;
 

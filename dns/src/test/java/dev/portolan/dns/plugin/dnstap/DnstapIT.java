@@ -40,7 +40,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tests interoperability with real tools: {@code fstrm_capture} collects the messages and BIND's {@code dnstap-read} decodes them.
+ * Tests interoperability with real tools: {@code fstrm_capture} collects the messages and BIND's
+ * {@code dnstap-read} decodes them.
  */
 @Timeout(120)
 class DnstapIT {
@@ -158,8 +159,9 @@ class DnstapIT {
     }
 
     /**
- * Starts {@code fstrm_capture} and returns its output file, which is complete once {@link #stopAndReadCapture} stops the process.
- */
+     * Starts {@code fstrm_capture} and returns its output file, which is complete once {@link
+     * #stopAndReadCapture} stops the process.
+     */
     private Path startCollector(String... listenArgs) throws IOException {
 
         Path file = directory.resolve("queries.dnstap");
@@ -181,10 +183,14 @@ class DnstapIT {
         return file;
     }
 
-    private List<String> stopAndReadCapture(Path file, String formatFlag) throws IOException, InterruptedException {
+    private List<String> stopAndReadCapture(Path file, String formatFlag)
+            throws IOException, InterruptedException {
         collector.destroy();
         assertThat(collector.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        return DnsTools.run("dnstap-read", formatFlag, file.toString()).lines().map(String::strip).toList();
+        return DnsTools.run("dnstap-read", formatFlag, file.toString())
+                .lines()
+                .map(String::strip)
+                .toList();
     }
 
     private static boolean isOpen(int port) {

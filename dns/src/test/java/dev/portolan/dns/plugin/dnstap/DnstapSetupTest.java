@@ -56,7 +56,8 @@ class DnstapSetupTest {
     void rejectsInvalidDirectives(String directives, String expectedMessage) {
         assertThat(problems(directives.replace(';', '\n')))
                 .singleElement()
-                .satisfies(problem -> assertThat(problem).contains("plugin/dnstap").contains(expectedMessage));
+                .satisfies(problem ->
+                        assertThat(problem).contains("plugin/dnstap").contains(expectedMessage));
     }
 
     private static List<String> problems(String directives) {

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code dnstap} plugin.
- */
+/** Tests of the {@code dnstap} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.dnstap;
 

@@ -74,7 +74,10 @@ class ErrorConsolidatorTest {
                         Level.WARN,
                         showFirst);
         return new ErrorsPlugin(
-                List.of(new ErrorConsolidator(rule, log, (delay, task) -> scheduledTasks.add(task))), log);
+                List.of(
+                        new ErrorConsolidator(
+                                rule, log, (delay, task) -> scheduledTasks.add(task))),
+                log);
     }
 
     private static void reportError(ErrorsPlugin errors, String error) {

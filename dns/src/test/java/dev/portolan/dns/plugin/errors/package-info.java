@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code errors} plugin.
- */
+/** Tests of the {@code errors} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.errors;
 

@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks CNAMEs that point outside a zone file, to names for which another plugin returns NXDOMAIN, SERVFAIL or NODATA.
+ * Checks CNAMEs that point outside a zone file, to names for which another plugin returns NXDOMAIN,
+ * SERVFAIL or NODATA.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ExternalCnameConformanceTest {

@@ -69,7 +69,8 @@ class FileSetupTest {
     }
 
     private List<String> check(String directives) {
-        Corefile corefile = Corefile.parse(".:0 {\nroot \"" + directory + "\"\n" + directives + "\n}");
+        Corefile corefile =
+                Corefile.parse(".:0 {\nroot \"" + directory + "\"\n" + directives + "\n}");
         return DnsServer.check(corefile, DnsOptions.DEFAULT).stream()
                 .map(FileSetupTest::format)
                 .toList();

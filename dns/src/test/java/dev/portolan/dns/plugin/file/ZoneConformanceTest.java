@@ -44,40 +44,35 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks zone file responses against CoreDNS's test tables and against responses recorded from a running CoreDNS.
+ * Checks zone file responses against CoreDNS's test tables and against responses recorded from a
+ * running CoreDNS.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ZoneConformanceTest {
-    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("zone-excluded.txt");
+    private static final Map<String, String> EXCLUDED =
+            ConformanceCases.exclusions("zone-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final Map<ZoneFixture, Zone> ZONES = new HashMap<>();
     private static final Pattern FIRST_OWNER =
             Pattern.compile("(?m)^(?:\\$ORIGIN\\s+)?([a-z]\\S*\\.)\\s");
 
     /**
- * Captures an RRSIG line up to its signature. The cases abbreviate signatures, so these are not compared.
- */
+     * Captures an RRSIG line up to its signature. The cases abbreviate signatures, so these are not
+     * compared.
+     */
     private static final Pattern RRSIG_LINE = Pattern.compile("(.* RRSIG (?:\\S+ ){8}).*");
 
-    /**
- * The offset of the signer's name in RRSIG data, in bytes.
- */
+    /** The offset of the signer's name in RRSIG data, in bytes. */
     private static final int SIGNER_NAME_OFFSET = 18;
 
-    /**
- * Matches a record without a TTL, to which CoreDNS's parser assigns 3600.
- */
+    /** Matches a record without a TTL, to which CoreDNS's parser assigns 3600. */
     private static final Pattern NO_TTL = Pattern.compile("^(\\S+) IN ");
 
-    /**
- * One fixture was recorded under an origin that differs from the one in its text.
- */
+    /** One fixture was recorded under an origin that differs from the one in its text. */
     private static final Map<String, String> ORIGIN_OVERRIDES =
             Map.of("file.dbSVCBExample", "example.org.");
 
-    /**
- * The fallthrough zone of each row in CoreDNS's table. The next plugin there always fails.
- */
+    /** The fallthrough zone of each row in CoreDNS's table. The next plugin there always fails. */
     private static final List<String> FALLTHROUGH = List.of(".", "a.miek.nl.", "x.miek.nl.");
 
     private static final Pattern FALLTHROUGH_TABLE = Pattern.compile("fallsWithTestCases#(\\d)");
@@ -109,7 +104,9 @@ class ZoneConformanceTest {
         // answers SERVFAIL.
         Reply outOfZoneResponse =
                 Reply.failure(
-                        testCase.isRecorded() ? ResponseCode.REFUSED : ResponseCode.SERVFAIL, "", "");
+                        testCase.isRecorded() ? ResponseCode.REFUSED : ResponseCode.SERVFAIL,
+                        "",
+                        "");
         QueryHandler next = request -> outOfZoneResponse;
         var request =
                 DnsTestRequests.from(
@@ -159,8 +156,9 @@ class ZoneConformanceTest {
     }
 
     /**
- * Blanks the signatures and lower-cases the query name, which the cases always give in lower case.
- */
+     * Blanks the signatures and lower-cases the query name, which the cases always give in lower
+     * case.
+     */
     private static Reply normalize(Reply reply, Query query) {
         return reply.withSections(
                 normalize(reply.answers(), query),
@@ -200,11 +198,10 @@ class ZoneConformanceTest {
         }
     }
 
-    /**
- * A lazy holder, because the fixture file may be absent.
- */
+    /** A lazy holder, because the fixture file may be absent. */
     private static final class Fixtures {
-        private static final JsonNode ALL = ConformanceCases.read("dns-fixtures.json").path("fixtures");
+        private static final JsonNode ALL =
+                ConformanceCases.read("dns-fixtures.json").path("fixtures");
     }
 
     record ZoneFixture(String fixture, String origin, String text) {
@@ -222,16 +219,16 @@ class ZoneConformanceTest {
             return json.path("kind").asText().equals("oracle-file");
         }
 
-        /**
- * Returns the case's zone text and origin.
- */
+        /** Returns the case's zone text and origin. */
         ZoneFixture zoneFixture() {
             String fixture = json.path("fixture").asText();
             String text = Fixtures.ALL.path(fixture).path("data").path("zone_text").asText();
             Matcher owner = FIRST_OWNER.matcher(text);
             String origin = owner.find() ? owner.group(1) : "miek.nl.";
             return new ZoneFixture(
-                    fixture, isRecorded() ? ORIGIN_OVERRIDES.getOrDefault(fixture, origin) : origin, text);
+                    fixture,
+                    isRecorded() ? ORIGIN_OVERRIDES.getOrDefault(fixture, origin) : origin,
+                    text);
         }
 
         Query query() {

@@ -71,7 +71,8 @@ class ZoneFileLoaderTest {
     }
 
     private ZoneFileLoader loader(boolean reloadByMtime) {
-        return new ZoneFileLoader(directory.resolve("db.example.org"), ORIGIN, reloadByMtime, changes);
+        return new ZoneFileLoader(
+                directory.resolve("db.example.org"), ORIGIN, reloadByMtime, changes);
     }
 
     private static int recordCount(ZoneFileLoader loader) {

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code file} plugin, including conformance with CoreDNS.
- */
+/** Tests of the {@code file} plugin, including conformance with CoreDNS. */
 @NullMarked
 package dev.portolan.dns.plugin.file;
 

@@ -24,16 +24,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Tests {@code forward} against an upstream whose responses do not match the query.
- */
+/** Tests {@code forward} against an upstream whose responses do not match the query. */
 class BadUpstreamIT {
     private static final int CLIENTS = 8;
     private static final int ATTEMPTS = 2;
 
     /**
- * Unlike a closed connection, a mismatched response must not cause a retry on every pooled connection.
- */
+     * Unlike a closed connection, a mismatched response must not cause a retry on every pooled
+     * connection.
+     */
     @Test
     void sendsOneQueryPerAttemptWhenResponseDoesNotMatch() throws IOException {
         var barrier = new CyclicBarrier(CLIENTS);

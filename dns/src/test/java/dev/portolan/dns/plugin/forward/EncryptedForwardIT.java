@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.forward;
 
-import static dev.portolan.dns.plugin.forward.ForwardFixture.resolve;
 import static dev.portolan.dns.plugin.forward.ForwardFixture.lastOctet;
+import static dev.portolan.dns.plugin.forward.ForwardFixture.resolve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,9 +31,7 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/**
- * Tests {@code forward} over TLS and HTTPS, including certificate verification.
- */
+/** Tests {@code forward} over TLS and HTTPS, including certificate verification. */
 class EncryptedForwardIT {
     private final ForwardFixture fixture = new ForwardFixture();
 
@@ -49,7 +47,9 @@ class EncryptedForwardIT {
                 fixture.closeAfterTest(
                         new FakeUpstream(
                                 serverTls(store).getServerSocketFactory(),
-                                query -> query.map(message -> FakeUpstream.addressResponse(message, 1))));
+                                query ->
+                                        query.map(message ->
+                                                FakeUpstream.addressResponse(message, 1))));
         String directive =
                 """
                 forward . tls://%s {
@@ -64,7 +64,8 @@ class EncryptedForwardIT {
                                 upstream.address(), directory.resolve("ca.pem"), "dns.example"));
         Plugin wrongName =
                 fixture.startPlugin(
-                        directive.formatted(upstream.address(), directory.resolve("ca.pem"), "dns.other"));
+                        directive.formatted(
+                                upstream.address(), directory.resolve("ca.pem"), "dns.other"));
 
         assertThat(lastOctet(resolve(matchingName))).isEqualTo(1);
         assertThat(lastOctet(resolve(matchingName))).isEqualTo(1);
@@ -102,9 +103,7 @@ class EncryptedForwardIT {
         assertThat(methods).containsExactly("POST", "POST", "GET", "GET");
     }
 
-    /**
- * Answers a DoH request, alternating between Content-Length and chunked encoding.
- */
+    /** Answers a DoH request, alternating between Content-Length and chunked encoding. */
     private static void answer(HttpExchange exchange, List<String> methods) throws IOException {
         try (exchange) {
             methods.add(exchange.getRequestMethod());
@@ -121,8 +120,8 @@ class EncryptedForwardIT {
     }
 
     /**
- * Creates a key store for {@code dns.example} and exports its certificate to {@code ca.pem}.
- */
+     * Creates a key store for {@code dns.example} and exports its certificate to {@code ca.pem}.
+     */
     private static Path createKeyStore(Path directory) throws IOException, InterruptedException {
         Path store = directory.resolve("keys.p12");
         keytool(

@@ -24,9 +24,7 @@ import java.util.function.UnaryOperator;
 
 import javax.net.ServerSocketFactory;
 
-/**
- * A DNS server with scripted responses that listens on one port for both UDP and TCP.
- */
+/** A DNS server with scripted responses that listens on one port for both UDP and TCP. */
 final class FakeUpstream implements AutoCloseable {
     private final ServerSocket server;
     private final DatagramSocket udpSocket;
@@ -37,10 +35,11 @@ final class FakeUpstream implements AutoCloseable {
     private volatile int maxDatagramBytes = 4096;
 
     /**
- * Starts the server on a free loopback port.
- * @param socketFactory creates the TCP or TLS listener
- * @param responder maps a query to its response, or to empty to send none
- */
+     * Starts the server on a free loopback port.
+     *
+     * @param socketFactory creates the TCP or TLS listener
+     * @param responder maps a query to its response, or to empty to send none
+     */
     FakeUpstream(ServerSocketFactory socketFactory, UnaryOperator<Optional<Message>> responder)
             throws IOException {
         this.responder = responder;
@@ -55,9 +54,7 @@ final class FakeUpstream implements AutoCloseable {
         return new FakeUpstream(ServerSocketFactory.getDefault(), responder);
     }
 
-    /**
- * Starts a server that answers every query with 192.0.2.{@code lastOctet}.
- */
+    /** Starts a server that answers every query with 192.0.2.{@code lastOctet}. */
     static FakeUpstream withAddress(int lastOctet) throws IOException {
         return answering(query -> query.map(message -> addressResponse(message, lastOctet)));
     }
@@ -70,9 +67,7 @@ final class FakeUpstream implements AutoCloseable {
         responder = newResponder;
     }
 
-    /**
- * Truncates UDP responses without setting the TC flag, as broken middleboxes do.
- */
+    /** Truncates UDP responses without setting the TC flag, as broken middleboxes do. */
     void truncateDatagrams(int length) {
         maxDatagramBytes = length;
     }
@@ -85,9 +80,7 @@ final class FakeUpstream implements AutoCloseable {
         return queryCount.get();
     }
 
-    /**
- * Returns the number of distinct client sockets seen so far.
- */
+    /** Returns the number of distinct client sockets seen so far. */
     int clientSocketCount() {
         return clients.size();
     }

@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A test fixture that starts {@code forward} plugins, queries them, and closes them and their upstreams afterwards.
+ * A test fixture that starts {@code forward} plugins, queries them, and closes them and their
+ * upstreams afterwards.
  */
 final class ForwardFixture implements AutoCloseable {
     private final List<AutoCloseable> resources = new ArrayList<>();
@@ -26,12 +27,15 @@ final class ForwardFixture implements AutoCloseable {
     }
 
     /**
- * Starts a plugin in a server block for the root zone.
- * @param directives one or more {@code forward} directives
- */
+     * Starts a plugin in a server block for the root zone.
+     *
+     * @param directives one or more {@code forward} directives
+     */
     Plugin startPlugin(String directives) {
         var parts = new ServerContext();
-        Plugin plugin = PluginSetupRunner.plugin(new ForwardSetup(), directives, () -> Instant.EPOCH, parts);
+        Plugin plugin =
+                PluginSetupRunner.plugin(
+                        new ForwardSetup(), directives, () -> Instant.EPOCH, parts);
         parts.tasks().forEach(task -> resources.add(task.get()));
         return plugin;
     }
@@ -42,12 +46,14 @@ final class ForwardFixture implements AutoCloseable {
 
     static Reply resolve(Plugin forward) {
         return forward.serve(
-                DnsTestRequests.of(sampleQuery()), request -> Reply.failure(ResponseCode.REFUSED, "", ""));
+                DnsTestRequests.of(sampleQuery()),
+                request -> Reply.failure(ResponseCode.REFUSED, "", ""));
     }
 
     /**
- * Returns the last octet of the first answer, which identifies the fake upstream, or -1 if there is no answer.
- */
+     * Returns the last octet of the first answer, which identifies the fake upstream, or -1 if
+     * there is no answer.
+     */
     static int lastOctet(Reply reply) {
         return reply.answers().isEmpty() ? -1 : reply.answers().getFirst().dataCopy()[3];
     }

@@ -1,7 +1,7 @@
 package dev.portolan.dns.plugin.forward;
 
-import static dev.portolan.dns.plugin.forward.ForwardFixture.resolve;
 import static dev.portolan.dns.plugin.forward.ForwardFixture.lastOctet;
+import static dev.portolan.dns.plugin.forward.ForwardFixture.resolve;
 import static dev.portolan.dns.plugin.forward.ForwardFixture.sampleQuery;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,7 +30,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tests connection reuse, upstream selection, health checks and failover of {@code forward} over real sockets.
+ * Tests connection reuse, upstream selection, health checks and failover of {@code forward} over
+ * real sockets.
  */
 class ForwardIT {
     private final ForwardFixture fixture = new ForwardFixture();
@@ -72,10 +73,16 @@ class ForwardIT {
                 fixture.closeAfterTest(FakeUpstream.withAddress(1)).address()
                         + " "
                         + fixture.closeAfterTest(FakeUpstream.withAddress(2)).address();
-        Plugin roundRobin = fixture.startPlugin("forward . " + upstreams + " {\npolicy round_robin\n}");
-        Plugin sequential = fixture.startPlugin("forward . " + upstreams + " {\npolicy sequential\n}");
+        Plugin roundRobin =
+                fixture.startPlugin("forward . " + upstreams + " {\npolicy round_robin\n}");
+        Plugin sequential =
+                fixture.startPlugin("forward . " + upstreams + " {\npolicy sequential\n}");
 
-        assertThat(List.of(lastOctet(resolve(roundRobin)), lastOctet(resolve(roundRobin)), lastOctet(resolve(roundRobin))))
+        assertThat(
+                        List.of(
+                                lastOctet(resolve(roundRobin)),
+                                lastOctet(resolve(roundRobin)),
+                                lastOctet(resolve(roundRobin))))
                 .containsExactly(1, 2, 1);
         assertThat(List.of(lastOctet(resolve(sequential)), lastOctet(resolve(sequential))))
                 .containsExactly(1, 1);
@@ -83,7 +90,8 @@ class ForwardIT {
 
     @Test
     void failsOverFromUnresponsiveUpstreamUntilItRecovers() throws IOException {
-        FakeUpstream silent = fixture.closeAfterTest(FakeUpstream.answering(query -> Optional.empty()));
+        FakeUpstream silent =
+                fixture.closeAfterTest(FakeUpstream.answering(query -> Optional.empty()));
         FakeUpstream healthy = fixture.closeAfterTest(FakeUpstream.withAddress(2));
         Plugin forward =
                 fixture.startPlugin(
@@ -108,9 +116,11 @@ class ForwardIT {
 
     @Test
     void answersServfailWhenAllUpstreamsAreDown() throws IOException {
-        FakeUpstream silent = fixture.closeAfterTest(FakeUpstream.answering(query -> Optional.empty()));
+        FakeUpstream silent =
+                fixture.closeAfterTest(FakeUpstream.answering(query -> Optional.empty()));
         String lines = "\nread_timeout 50ms\nhealth_check 20ms\nmax_fails 1\n";
-        Plugin defaultMode = fixture.startPlugin("forward . " + silent.address() + " {" + lines + "}");
+        Plugin defaultMode =
+                fixture.startPlugin("forward . " + silent.address() + " {" + lines + "}");
         Plugin failFast =
                 fixture.startPlugin(
                         "forward . "
@@ -130,7 +140,8 @@ class ForwardIT {
     @Test
     void failoverTriesNextUpstreamAndNextTriesNextDirective() throws IOException {
         FakeUpstream refusing = fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.REFUSED));
-        FakeUpstream nxdomain = fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.NXDOMAIN));
+        FakeUpstream nxdomain =
+                fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.NXDOMAIN));
         FakeUpstream nodata = fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.NOERROR));
         FakeUpstream answering = fixture.closeAfterTest(FakeUpstream.withAddress(4));
 
@@ -154,13 +165,19 @@ class ForwardIT {
                                         answering.address()));
 
         assertThat(lastOctet(resolve(forward))).isEqualTo(4);
-        assertThat(List.of(refusing.queryCount(), nxdomain.queryCount(), nodata.queryCount(), answering.queryCount()))
+        assertThat(
+                        List.of(
+                                refusing.queryCount(),
+                                nxdomain.queryCount(),
+                                nodata.queryCount(),
+                                answering.queryCount()))
                 .containsExactly(1, 1, 1, 1);
     }
 
     @Test
     void returnsLastResponseWhenNoDirectiveRemains() throws IOException {
-        FakeUpstream nxdomain = fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.NXDOMAIN));
+        FakeUpstream nxdomain =
+                fixture.closeAfterTest(FakeUpstream.withCode(ResponseCode.NXDOMAIN));
 
         Plugin forward =
                 fixture.startPlugin("forward . " + nxdomain.address() + " {\nnext NXDOMAIN\n}");
@@ -221,7 +238,8 @@ class ForwardIT {
                             reply.getHeader().setFlag(Flags.TC);
                             return Optional.of(reply);
                         }));
-        Plugin forward = fixture.startPlugin("forward . " + upstream.address() + " {\nprefer_udp\n}");
+        Plugin forward =
+                fixture.startPlugin("forward . " + upstream.address() + " {\nprefer_udp\n}");
 
         forward.serve(
                 DnsTestRequests.of(sampleQuery()).forBackgroundTask(),
@@ -236,6 +254,7 @@ class ForwardIT {
         FakeUpstream upstream = fixture.closeAfterTest(FakeUpstream.withAddress(1));
         upstream.truncateDatagrams(40);
 
-        assertThat(resolve(fixture.startPlugin("forward . " + upstream.address())).truncated()).isTrue();
+        assertThat(resolve(fixture.startPlugin("forward . " + upstream.address())).truncated())
+                .isTrue();
     }
 }

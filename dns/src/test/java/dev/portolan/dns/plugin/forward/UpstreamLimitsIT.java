@@ -23,9 +23,7 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Tests the time and size limits on upstream responses.
- */
+/** Tests the time and size limits on upstream responses. */
 @Timeout(60)
 class UpstreamLimitsIT {
     @ParameterizedTest
@@ -39,7 +37,9 @@ class UpstreamLimitsIT {
                     new PrintStream(upstream.getOutputStream(), true, StandardCharsets.US_ASCII);
             var _ = timer.scheduleAtFixedRate(() -> bytes.print('x'), 0, 10, TimeUnit.MILLISECONDS);
             UpstreamConnection connection =
-                    https ? new HttpsUpstreamConnection(socket, "x", true) : new TcpUpstreamConnection(socket);
+                    https
+                            ? new HttpsUpstreamConnection(socket, "x", true)
+                            : new TcpUpstreamConnection(socket);
             assertThatThrownBy(() -> sendQuery(connection, Duration.ofMillis(200)))
                     .isInstanceOf(SocketTimeoutException.class);
         }
@@ -61,12 +61,16 @@ class UpstreamLimitsIT {
                                     .replace("|", "\r\n")
                                     .getBytes(StandardCharsets.US_ASCII));
             assertThatThrownBy(() ->
-                            sendQuery(new HttpsUpstreamConnection(socket, "x", true), Duration.ofSeconds(30)))
+                            sendQuery(
+                                    new HttpsUpstreamConnection(socket, "x", true),
+                                    Duration.ofSeconds(30)))
                     .hasMessageContaining(message);
         }
     }
 
-    private static void sendQuery(UpstreamConnection connection, Duration timeout) throws IOException {
-        connection.exchange(UpstreamQuery.of(Query.of(DomainName.ROOT, RecordType.A), 1), timeout, "test");
+    private static void sendQuery(UpstreamConnection connection, Duration timeout)
+            throws IOException {
+        connection.exchange(
+                UpstreamQuery.of(Query.of(DomainName.ROOT, RecordType.A), 1), timeout, "test");
     }
 }

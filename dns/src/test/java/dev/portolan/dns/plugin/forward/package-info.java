@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code forward} plugin.
- */
+/** Tests of the {@code forward} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.forward;
 

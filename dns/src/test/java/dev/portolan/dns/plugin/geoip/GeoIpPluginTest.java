@@ -49,8 +49,10 @@ class GeoIpPluginTest {
 
     private Request requestWithMetadata(String options, String client, Query query) {
         Request request =
-                DnsTestRequests.from(InetAddress.ofLiteral(client), query, Request.InternalResolver.REFUSE_ALL);
-        CorefilePlugins.of("geoip", "geoip " + file + " {\n" + options + "\n}").addMetadata(request);
+                DnsTestRequests.from(
+                        InetAddress.ofLiteral(client), query, Request.InternalResolver.REFUSE_ALL);
+        CorefilePlugins.of("geoip", "geoip " + file + " {\n" + options + "\n}")
+                .addMetadata(request);
         return request;
     }
 
@@ -73,9 +75,15 @@ class GeoIpPluginTest {
 
     @Test
     void unknownAddressHasEmptyCountry() {
-        assertThat(requestWithMetadata("", "82.2.69.142", QUERY).metadata().get("geoip/country/code"))
+        assertThat(
+                        requestWithMetadata("", "82.2.69.142", QUERY)
+                                .metadata()
+                                .get("geoip/country/code"))
                 .contains("");
-        assertThat(requestWithMetadata("", "2001:db8::1", QUERY).metadata().get("geoip/country/code"))
+        assertThat(
+                        requestWithMetadata("", "2001:db8::1", QUERY)
+                                .metadata()
+                                .get("geoip/country/code"))
                 .contains("");
     }
 

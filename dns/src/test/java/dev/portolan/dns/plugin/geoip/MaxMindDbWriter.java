@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Writes a minimal test database in MaxMind DB 2.0 format, with a single IPv4 /8 network.
- */
+/** Writes a minimal test database in MaxMind DB 2.0 format, with a single IPv4 /8 network. */
 public final class MaxMindDbWriter {
     private static final int NODES = 8;
     private static final byte[] METADATA_MARKER = {
@@ -22,9 +20,7 @@ public final class MaxMindDbWriter {
 
     private MaxMindDbWriter() {}
 
-    /**
- * Writes a database that maps the /8 network with the given first octet to {@code record}.
- */
+    /** Writes a database that maps the /8 network with the given first octet to {@code record}. */
     public static void write(Path file, int firstOctet, Map<String, Object> record)
             throws IOException {
         var database = new MaxMindDbWriter();
@@ -108,8 +104,9 @@ public final class MaxMindDbWriter {
     }
 
     /**
- * Writes the type and size of the next value. Types above 7 and sizes from 29 each need an extra byte.
- */
+     * Writes the type and size of the next value. Types above 7 and sizes from 29 each need an
+     * extra byte.
+     */
     private void writeControlByte(int type, int size) {
         int inlineSize = Math.min(size, 29);
         bytes.write((type > 7 ? 0 : type << 5) | inlineSize);

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code geoip} plugin, with a small generated database.
- */
+/** Tests of the {@code geoip} plugin, with a small generated database. */
 @NullMarked
 package dev.portolan.dns.plugin.geoip;
 

@@ -27,16 +27,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Tests the Geo strategy end to end, with a GeoIP database and {@code dig +subnet}.
- */
+/** Tests the Geo strategy end to end, with a GeoIP database and {@code dig +subnet}. */
 @Timeout(60)
 class GlobalNameIT {
     @TempDir Path directory;
 
     @Test
-    void geoFallsBackFromCountryToContinentToDefaultCluster()
-            throws Exception {
+    void geoFallsBackFromCountryToContinentToDefaultCluster() throws Exception {
         Path database = directory.resolve("country.mmdb");
         MaxMindDbWriter.write(
                 database,
@@ -55,7 +52,8 @@ class GlobalNameIT {
         for (String member : List.of("fra", "lon", "tyo")) {
             dnsTestFederation.member(member, "10.0.0.0/8", true, "");
         }
-        dnsTestFederation.export("shop", "web")
+        dnsTestFederation
+                .export("shop", "web")
                 .clusterIp("shop", "web", "fra", "", "192.0.2.1", 1)
                 .clusterIp("shop", "web", "lon", "", "192.0.2.2", 1)
                 .clusterIp("shop", "web", "tyo", "", "192.0.2.3", 1);
@@ -95,7 +93,8 @@ class GlobalNameIT {
                     .contains("shop.example.org. 30 IN A 192.0.2.2")
                     .contains("; CLIENT-SUBNET: 81.2.3.0/24/24")
                     .noneMatch(line -> line.contains("IN A 192.0.2.1"));
-            assertThat(digFromSubnet(port, "82.2.3.0/24")).contains("shop.example.org. 30 IN A 192.0.2.3");
+            assertThat(digFromSubnet(port, "82.2.3.0/24"))
+                    .contains("shop.example.org. 30 IN A 192.0.2.3");
 
             dnsTestFederation.member("lon", "10.0.0.0/8", false, "");
             await().untilAsserted(() ->

@@ -3,12 +3,12 @@ package dev.portolan.dns.plugin.globalname;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.discovery.catalog.CatalogBuilder;
-import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -169,7 +169,8 @@ final class GlobalNamePluginTest {
         var server =
                 new Request.InternalResolver() {
                     @Override
-                    public Reply resolve(Query query, Request.ConnectionInfo connectionInfo, int depth) {
+                    public Reply resolve(
+                            Query query, Request.ConnectionInfo connectionInfo, int depth) {
                         return plugin.serve(
                                 new Request(
                                         query,
@@ -183,7 +184,9 @@ final class GlobalNamePluginTest {
                 };
         Query query = Query.of(DomainName.parse(name), type);
         return server.resolve(
-                query, DnsTestRequests.from(InetAddress.ofLiteral(client), query, server).connectionInfo(), 0);
+                query,
+                DnsTestRequests.from(InetAddress.ofLiteral(client), query, server).connectionInfo(),
+                0);
     }
 
     private List<Integer> lastOctets(String name, String client) {
@@ -210,7 +213,9 @@ final class GlobalNamePluginTest {
                 .containsExactly(3);
         putMember("tyo", true, "{\"key\": \"portolan.dev/drained\", \"effect\": \"NoExecute\"}");
         putMember("fra", true, "");
-        assertThat(lastOctets("shop.example.org.", "10.1.1.1")).as("tyo is drained").containsExactly(1);
+        assertThat(lastOctets("shop.example.org.", "10.1.1.1"))
+                .as("tyo is drained")
+                .containsExactly(1);
     }
 
     @Test
@@ -253,7 +258,8 @@ final class GlobalNamePluginTest {
                                                 catalog.candidates(
                                                         name,
                                                         ClientLocation.anywhere(),
-                                                        dev.portolan.discovery.routing.RoutingPreference.ANY),
+                                                        dev.portolan.discovery.routing
+                                                                .RoutingPreference.ANY),
                                                 new byte[4],
                                                 GlobalName.GeoLocation.UNKNOWN,
                                                 random)
@@ -290,7 +296,9 @@ final class GlobalNamePluginTest {
         exportFromThreeClusters();
         putGlobalName("web", "a.b.example.org", "");
         putGlobalName("later", "a.b.example.org", ", \"strategy\": \"Sticky\"");
-        assertThat(lastOctets("A.b.example.org.", "10.1.1.1")).as("the older GlobalName wins").hasSize(3);
+        assertThat(lastOctets("A.b.example.org.", "10.1.1.1"))
+                .as("the older GlobalName wins")
+                .hasSize(3);
         assertThat(resolve("b.example.org.", RecordType.A, "10.1.1.1").code())
                 .as("an empty non-terminal")
                 .isEqualTo(ResponseCode.NOERROR);
@@ -386,7 +394,9 @@ final class GlobalNamePluginTest {
         putGlobalName("web", "shop.example.org", "");
         putRecords("shop TXT hello", "www CNAME shop.example.org");
         assertThat(resolve("shop", RecordType.TXT).answers()).hasSize(1);
-        assertThat(resolve("www", RecordType.A).isClientSpecific()).as("a CNAME to a GlobalName is client-specific").isTrue();
+        assertThat(resolve("www", RecordType.A).isClientSpecific())
+                .as("a CNAME to a GlobalName is client-specific")
+                .isTrue();
     }
 
     @Test

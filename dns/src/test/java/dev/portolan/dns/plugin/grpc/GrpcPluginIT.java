@@ -3,8 +3,8 @@ package dev.portolan.dns.plugin.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.DnsServer;
-import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.fixture.DnsOverGrpc;
+import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.fixture.DnsTestServers;
 import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.dns.wire.DnsPacket;
@@ -39,9 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Tests forwarding over gRPC end to end, with {@code dig} and {@code dnsperf} as clients.
- */
+/** Tests forwarding over gRPC end to end, with {@code dig} and {@code dnsperf} as clients. */
 @Timeout(120)
 class GrpcPluginIT {
     private static final String UPSTREAM_COREFILE =
@@ -77,7 +75,8 @@ class GrpcPluginIT {
             String host = address.contains(":") ? "[" + address + "]" : address;
             int port = startForwarder("grpc . " + host + ":" + upstreamPort);
 
-            assertThat(DnsTools.dig(port, "+short", "www.example.org")).containsExactly("192.0.2.1");
+            assertThat(DnsTools.dig(port, "+short", "www.example.org"))
+                    .containsExactly("192.0.2.1");
         }
     }
 
@@ -93,9 +92,12 @@ class GrpcPluginIT {
 
         for (String validOption : List.of("", "tls_servername localhost")) {
             int port = startForwarder(directive.formatted(upstreamPort, directory, validOption));
-            assertThat(DnsTools.dig(port, "+short", "www.example.org")).containsExactly("192.0.2.1");
+            assertThat(DnsTools.dig(port, "+short", "www.example.org"))
+                    .containsExactly("192.0.2.1");
         }
-        int wrongNamePort = startForwarder(directive.formatted(upstreamPort, directory, "tls_servername dns.example"));
+        int wrongNamePort =
+                startForwarder(
+                        directive.formatted(upstreamPort, directory, "tls_servername dns.example"));
         assertThat(String.join("\n", DnsTools.dig(wrongNamePort, "www.example.org")))
                 .contains("status: SERVFAIL")
                 .contains("EDE: 23 (Network Error)");
@@ -173,8 +175,9 @@ class GrpcPluginIT {
     }
 
     /**
- * The upstream is a grpc-java server that reports a missing name with a gRPC status instead of a DNS response code.
- */
+     * The upstream is a grpc-java server that reports a missing name with a gRPC status instead of
+     * a DNS response code.
+     */
     @Test
     @EnabledOnOs(OS.LINUX)
     void forwardsOverUnixSocketAndMapsNotFoundToNxdomain() throws Exception {
@@ -230,9 +233,7 @@ class GrpcPluginIT {
         return startServer(".:0 {\nbind 127.0.0.1\n" + directives + "\n}\n");
     }
 
-    /**
- * Starts a DNS server and returns its port.
- */
+    /** Starts a DNS server and returns its port. */
     private int startServer(String corefile) throws IOException {
         DnsServer server = DnsTestServers.start(corefile, registry);
         resources.add(server);

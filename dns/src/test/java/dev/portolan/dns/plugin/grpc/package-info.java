@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code grpc} plugin.
- */
+/** Tests of the {@code grpc} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.grpc;
 

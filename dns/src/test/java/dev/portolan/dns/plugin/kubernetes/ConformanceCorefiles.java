@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds the Corefile for a conformance case: the one that it was recorded with, or the equivalent of the setup in CoreDNS's test.
+ * Builds the Corefile for a conformance case: the one that it was recorded with, or the equivalent
+ * of the setup in CoreDNS's test.
  */
 final class ConformanceCorefiles {
     private ConformanceCorefiles() {}

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.regex.Pattern;
 
 /**
- * Corrects the expected records in CoreDNS's test tables to match a running CoreDNS. Its own tests compare only the primary server of an SOA record, so the tables contain other SOA fields that it never returns.
+ * Corrects the expected records in CoreDNS's test tables to match a running CoreDNS. Its own tests
+ * compare only the primary server of an SOA record, so the tables contain other SOA fields that it
+ * never returns.
  */
 final class CoreDnsCaseCorrections {
     private static final Pattern SOA_MINIMUM = Pattern.compile("( SOA .* 86400) \\d+$");

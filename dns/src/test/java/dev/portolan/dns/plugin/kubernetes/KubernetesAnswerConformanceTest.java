@@ -28,11 +28,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Checks cluster DNS responses against CoreDNS's test tables and against responses recorded from a running CoreDNS.
+ * Checks cluster DNS responses against CoreDNS's test tables and against responses recorded from a
+ * running CoreDNS.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class KubernetesAnswerConformanceTest {
-    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("kubernetes-excluded.txt");
+    private static final Map<String, String> EXCLUDED =
+            ConformanceCases.exclusions("kubernetes-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final Map<String, TestPluginChain> CHAINS = new ConcurrentHashMap<>();
 
@@ -57,7 +59,8 @@ class KubernetesAnswerConformanceTest {
                         Type.value(json.path("qtype").asText()));
         String corefile = ConformanceCorefiles.forCase(json);
         TestPluginChain chain =
-                CHAINS.computeIfAbsent(corefile + testCase.fixtureName(), _ -> testCase.chain(corefile));
+                CHAINS.computeIfAbsent(
+                        corefile + testCase.fixtureName(), _ -> testCase.chain(corefile));
 
         Reply reply = chain.query(query);
 
@@ -77,9 +80,7 @@ class KubernetesAnswerConformanceTest {
         ConformanceCases.report("dns-kubernetes", PASSED.get(), EXCLUDED.size());
     }
 
-    /**
- * Answers the fixtures' ExternalName target with an A record, regardless of the query type.
- */
+    /** Answers the fixtures' ExternalName target with an A record, regardless of the query type. */
     private static Reply stubUpstream(Request request) {
         DomainName name = request.query().name();
         return name.equals(DomainName.parse("ext.interwebs.test."))
@@ -104,7 +105,8 @@ class KubernetesAnswerConformanceTest {
                     json.path("mode").asText().equals("not-synced")
                             ? KubernetesSource.NONE
                             : fixture.source();
-            return TestPluginChain.of(corefile, source, KubernetesAnswerConformanceTest::stubUpstream);
+            return TestPluginChain.of(
+                    corefile, source, KubernetesAnswerConformanceTest::stubUpstream);
         }
 
         @Override

@@ -137,7 +137,8 @@ class KubernetesPluginTest {
                                                         new byte[] {10, 9, 9, 9})),
                                         List.of()));
 
-        Reply reply = chain.query(Query.of(DomainName.parse("lost.shop.svc.cluster.local."), Type.A));
+        Reply reply =
+                chain.query(Query.of(DomainName.parse("lost.shop.svc.cluster.local."), Type.A));
 
         assertThat(reply.answers())
                 .extracting(KubernetesPluginTest::lastField)
@@ -148,9 +149,20 @@ class KubernetesPluginTest {
     void becomesReadyAfterInitialSync() {
         String corefile = ". {\nkubernetes cluster.local {\nstartup_timeout 0s\n}\n}";
 
-        assertThat(TestPluginChain.of(corefile, KubernetesSource.NONE, TestPluginChain::fallthroughReply).unreadyPlugins())
+        assertThat(
+                        TestPluginChain.of(
+                                        corefile,
+                                        KubernetesSource.NONE,
+                                        TestPluginChain::fallthroughReply)
+                                .unreadyPlugins())
                 .containsExactly("kubernetes");
-        assertThat(TestPluginChain.of(corefile, CLUSTER.source(), TestPluginChain::fallthroughReply).unreadyPlugins()).isEmpty();
+        assertThat(
+                        TestPluginChain.of(
+                                        corefile,
+                                        CLUSTER.source(),
+                                        TestPluginChain::fallthroughReply)
+                                .unreadyPlugins())
+                .isEmpty();
     }
 
     @ParameterizedTest

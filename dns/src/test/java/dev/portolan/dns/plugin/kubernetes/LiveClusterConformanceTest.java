@@ -26,7 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Replays the live-cluster tests of coredns/ci, and the examples of the Kubernetes DNS specification 1.1.0 and KEP-1645, against in-memory fixtures.
+ * Replays the live-cluster tests of coredns/ci, and the examples of the Kubernetes DNS
+ * specification 1.1.0 and KEP-1645, against in-memory fixtures.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class LiveClusterConformanceTest {
@@ -81,7 +82,8 @@ class LiveClusterConformanceTest {
                         Type.value(json.path("qtype").asText()));
 
         Reply reply =
-                (json.path("kind").asText().equals("spec") ? SPECIFICATION_CHAIN : CI_CHAIN).query(query);
+                (json.path("kind").asText().equals("spec") ? SPECIFICATION_CHAIN : CI_CHAIN)
+                        .query(query);
 
         ExpectedAnswer.of(CoreDnsCaseCorrections.apply(json)).check(query, reply);
         PASSED.incrementAndGet();
@@ -101,9 +103,7 @@ class LiveClusterConformanceTest {
                 : Reply.failure(ResponseCode.NXDOMAIN, "outside", "");
     }
 
-    /**
- * Loads the manifests of coredns/ci, and adds the test client as a pod in {@code test-1}.
- */
+    /** Loads the manifests of coredns/ci, and adds the test client as a pod in {@code test-1}. */
     private static ClusterDnsFixture ciCluster() {
         var cluster = new ClusterDnsFixture();
         cluster.object("Pod", "test-1/client", "{status:{phase:'Running',podIP:'127.0.0.1'}}");
@@ -111,7 +111,8 @@ class LiveClusterConformanceTest {
             return cluster;
         }
         JsonNode objects =
-                ConformanceCases.read("dns-fixtures.json").at("/fixtures/ci.dns-test.yaml/data/objects");
+                ConformanceCases.read("dns-fixtures.json")
+                        .at("/fixtures/ci.dns-test.yaml/data/objects");
         for (JsonNode object : objects) {
             String path = object.path("namespace").asText() + "/" + object.path("name").asText();
             switch (object.path("kind").asText()) {

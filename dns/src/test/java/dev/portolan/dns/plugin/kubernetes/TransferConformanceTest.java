@@ -3,11 +3,11 @@ package dev.portolan.dns.plugin.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.conformance.ConformanceCases;
-import dev.portolan.dns.fixture.TestPluginChain;
 import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.fixture.TestPluginChain;
 import dev.portolan.dns.kubernetes.ClusterDnsFixture;
-import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.plugin.DnsTransport;
+import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -20,12 +20,11 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 import java.util.List;
 
-/**
- * Checks zone transfers of a cluster zone against CoreDNS's.
- */
+/** Checks zone transfers of a cluster zone against CoreDNS's. */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class TransferConformanceTest {
-    private static final Query AXFR_QUERY = Query.of(DomainName.parse("cluster.local."), RecordType.AXFR);
+    private static final Query AXFR_QUERY =
+            Query.of(DomainName.parse("cluster.local."), RecordType.AXFR);
 
     @Test
     void transfersSameRecordsAsCoreDns() {
@@ -48,14 +47,13 @@ class TransferConformanceTest {
 
     @Test
     void refusesAxfrWithoutTransferPluginOrOverUdp() {
-        assertThat(chain("").query(requestOver(DnsTransport.TCP)).code()).isEqualTo(ResponseCode.REFUSED);
+        assertThat(chain("").query(requestOver(DnsTransport.TCP)).code())
+                .isEqualTo(ResponseCode.REFUSED);
         assertThat(chain("transfer {\nto *\n}").query(requestOver(DnsTransport.UDP)).code())
                 .isEqualTo(ResponseCode.REFUSED);
     }
 
-    /**
- * Formats a record as Go does, with zero groups in IPv6 addresses compressed.
- */
+    /** Formats a record as Go does, with zero groups in IPv6 addresses compressed. */
     private static String format(ResourceRecord record) {
         return record.toString().replaceAll("\\s+", " ").replaceAll(":0(:0)+:", "::");
     }
@@ -80,7 +78,10 @@ class TransferConformanceTest {
         Request request = DnsTestRequests.of(AXFR_QUERY);
         var connectionInfo =
                 new Request.ConnectionInfo(
-                        request.client(), request.connectionInfo().local(), transport, request.server());
+                        request.client(),
+                        request.connectionInfo().local(),
+                        transport,
+                        request.server());
         return new Request(
                 request.query(),
                 connectionInfo,

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code kubernetes} plugin and the plugins that depend on it.
- */
+/** Tests of the {@code kubernetes} plugin and the plugins that depend on it. */
 @NullMarked
 package dev.portolan.dns.plugin.kubernetes;
 

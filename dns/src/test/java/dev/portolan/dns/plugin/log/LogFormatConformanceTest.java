@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/**
- * Runs CoreDNS's test cases for parsing log formats.
- */
+/** Runs CoreDNS's test cases for parsing log formats. */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class LogFormatConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();

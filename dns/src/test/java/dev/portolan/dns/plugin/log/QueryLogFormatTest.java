@@ -45,12 +45,16 @@ class QueryLogFormatTest {
                     to {local}          | to 127.0.0.1
                     """)
     void substitutesKnownPlaceholders(String format, String line) {
-        Request request = DnsTestRequests.from(InetAddress.ofLiteral("::1"), QUERY, Request.InternalResolver.REFUSE_ALL);
+        Request request =
+                DnsTestRequests.from(
+                        InetAddress.ofLiteral("::1"), QUERY, Request.InternalResolver.REFUSE_ALL);
         request.metadata().put("geoip/city", () -> "Reykjavik");
         request.metadata().put("empty", () -> "");
         Reply reply = Reply.empty(ResponseCode.NXDOMAIN, HeaderFlags.AUTHORITATIVE, "test", "");
 
-        assertThat(QueryLogFormat.parse(format).format(new DnsExchange(request, reply, 41, 68, 37_990_251)))
+        assertThat(
+                        QueryLogFormat.parse(format)
+                                .format(new DnsExchange(request, reply, 41, 68, 37_990_251)))
                 .isEqualTo(line);
     }
 }

@@ -1,6 +1,4 @@
-/**
- * Tests of the query log format.
- */
+/** Tests of the query log format. */
 @NullMarked
 package dev.portolan.dns.plugin.log;
 

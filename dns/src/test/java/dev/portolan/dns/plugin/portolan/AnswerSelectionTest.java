@@ -2,17 +2,17 @@ package dev.portolan.dns.plugin.portolan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.member.NetworkPaths;
+import dev.portolan.discovery.member.SlowStart;
+import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.member.NetworkPaths;
-import dev.portolan.discovery.routing.RoutingPreference;
-import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
-import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.plugin.QueryHandler;
@@ -41,18 +41,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/**
- * Tests the selection and order of addresses when several member clusters export a service.
- */
+/** Tests the selection and order of addresses when several member clusters export a service. */
 final class AnswerSelectionTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final DomainName CART = DomainName.parse("cart.shop.svc.clusterset.local.");
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName TYO = new ClusterName("tyo");
 
-    /**
- * {@code fra} and {@code tyo} are 220 ms apart in both directions.
- */
+    /** {@code fra} and {@code tyo} are 220 ms apart in both directions. */
     private static final LatencyMatrix LATENCY =
             new LatencyMatrix(Map.of(FRA, Map.of(TYO, 220.0), TYO, Map.of(FRA, 220.0)));
 
@@ -71,9 +67,7 @@ final class AnswerSelectionTest {
                 NOW);
     }
 
-    /**
- * Returns the service {@code shop/cart}.
- */
+    /** Returns the service {@code shop/cart}. */
     static ImportedService cart(ServiceExporter... exporters) {
         return new ImportedService(
                 ServiceName.of("shop", "cart"),
@@ -96,24 +90,36 @@ final class AnswerSelectionTest {
 
     private static PortolanPluginSettings.AnswerOptions options(
             int spillPercent, int maxAnswers, boolean ecsEnabled, boolean whyEnabled) {
-        return options(spillPercent, RoutingPreference.Nearest.FIRST, maxAnswers, ecsEnabled, whyEnabled);
+        return options(
+                spillPercent, RoutingPreference.Nearest.FIRST, maxAnswers, ecsEnabled, whyEnabled);
     }
 
     private static PortolanPluginSettings.AnswerOptions options(
-            int spillPercent, RoutingPreference.Policy policy, int maxAnswers, boolean ecsEnabled, boolean whyEnabled) {
+            int spillPercent,
+            RoutingPreference.Policy policy,
+            int maxAnswers,
+            boolean ecsEnabled,
+            boolean whyEnabled) {
         return new PortolanPluginSettings.AnswerOptions(
-                spillPercent, policy, maxAnswers, ecsEnabled, whyEnabled, PortolanPluginSettings.AnswerOptions.FOREVER);
+                spillPercent,
+                policy,
+                maxAnswers,
+                ecsEnabled,
+                whyEnabled,
+                PortolanPluginSettings.AnswerOptions.FOREVER);
     }
 
     private static Reply resolve(PortolanPluginSettings.AnswerOptions options, Query query) {
         return plugin(options, CATALOG).serve(DnsTestRequests.of(query), refusingHandler());
     }
 
-    private static PortolanPlugin plugin(PortolanPluginSettings.AnswerOptions options, ServiceCatalog catalog) {
+    private static PortolanPlugin plugin(
+            PortolanPluginSettings.AnswerOptions options, ServiceCatalog catalog) {
         return plugin(options, () -> Optional.of(catalog));
     }
 
-    private static PortolanPlugin plugin(PortolanPluginSettings.AnswerOptions options, CatalogSource source) {
+    private static PortolanPlugin plugin(
+            PortolanPluginSettings.AnswerOptions options, CatalogSource source) {
         return new PortolanPlugin(
                 "portolan",
                 new PortolanPluginSettings(
@@ -163,8 +169,14 @@ final class AnswerSelectionTest {
                 .containsExactly(0, 1, 24, 16, 10, 2, 3);
         assertThat(addresses(resolve(options, queryFromSubnet("10.1.3", 24))))
                 .containsExactly("192.0.2.1", "192.0.2.2");
-        assertThat(resolve(options, queryFromSubnet("10.1.3", 33)).code()).isEqualTo(ResponseCode.FORMERR);
-        assertThat(resolve(PortolanPluginSettings.AnswerOptions.DEFAULT, queryFromSubnet("10.2.3", 24)).options()).isEmpty();
+        assertThat(resolve(options, queryFromSubnet("10.1.3", 33)).code())
+                .isEqualTo(ResponseCode.FORMERR);
+        assertThat(
+                        resolve(
+                                        PortolanPluginSettings.AnswerOptions.DEFAULT,
+                                        queryFromSubnet("10.2.3", 24))
+                                .options())
+                .isEmpty();
     }
 
     @Test
@@ -175,8 +187,10 @@ final class AnswerSelectionTest {
 
     @Test
     void omitsMembersBeyondLatencyMargin() {
-        assertThat(addresses(resolve(nearestWithin(1_000), queryFromSubnet("10.2.3", 24)))).hasSize(2);
-        assertThat(addresses(resolve(nearestWithin(10), queryFromSubnet("10.2.3", 24)))).containsExactly("192.0.2.2");
+        assertThat(addresses(resolve(nearestWithin(1_000), queryFromSubnet("10.2.3", 24))))
+                .hasSize(2);
+        assertThat(addresses(resolve(nearestWithin(10), queryFromSubnet("10.2.3", 24))))
+                .containsExactly("192.0.2.2");
     }
 
     private static PortolanPluginSettings.AnswerOptions nearestWithin(int marginMillis) {
@@ -192,11 +206,16 @@ final class AnswerSelectionTest {
 
         long tokyoFirst =
                 IntStream.range(0, 1_000)
-                        .mapToObj(i -> plugin.serve(DnsTestRequests.of(queryFromSubnet("10.1.3", 24)), refusingHandler()))
+                        .mapToObj(i ->
+                                plugin.serve(
+                                        DnsTestRequests.of(queryFromSubnet("10.1.3", 24)),
+                                        refusingHandler()))
                         .filter(reply -> addresses(reply).getFirst().equals("192.0.2.2"))
                         .count();
 
-        assertThat(tokyoFirst).as("tyo has three times the free capacity of fra").isBetween(650L, 850L);
+        assertThat(tokyoFirst)
+                .as("tyo has three times the free capacity of fra")
+                .isBetween(650L, 850L);
     }
 
     @Test
@@ -219,13 +238,20 @@ final class AnswerSelectionTest {
         PortolanPlugin plugin = plugin(options(101, 9, true, true), catalog(established, starting));
         long tokyoFirst =
                 IntStream.range(0, 1_000)
-                        .mapToObj(i -> plugin.serve(DnsTestRequests.of(queryFromSubnet("10.2.3", 24)), refusingHandler()))
+                        .mapToObj(i ->
+                                plugin.serve(
+                                        DnsTestRequests.of(queryFromSubnet("10.2.3", 24)),
+                                        refusingHandler()))
                         .filter(reply -> addresses(reply).getFirst().equals("192.0.2.2"))
                         .count();
 
         assertThat(tokyoFirst).isBetween(250L, 350L);
         Query why = Query.of(DomainName.parse("_why." + CART), RecordType.TXT);
-        assertThat(plugin.serve(DnsTestRequests.of(why), refusingHandler()).answers().getLast().toString())
+        assertThat(
+                        plugin.serve(DnsTestRequests.of(why), refusingHandler())
+                                .answers()
+                                .getLast()
+                                .toString())
                 .contains("2. tyo: left out: it has just begun and is in 3 of 10 answers");
     }
 
@@ -246,9 +272,18 @@ final class AnswerSelectionTest {
                 };
         var options =
                 new PortolanPluginSettings.AnswerOptions(
-                        101, RoutingPreference.Nearest.FIRST, 9, true, false, Duration.ofHours(hours));
+                        101,
+                        RoutingPreference.Nearest.FIRST,
+                        9,
+                        true,
+                        false,
+                        Duration.ofHours(hours));
 
-        Reply reply = plugin(options, staleSource).serve(DnsTestRequests.of(queryFromSubnet("10.2.3", 24)), refusingHandler());
+        Reply reply =
+                plugin(options, staleSource)
+                        .serve(
+                                DnsTestRequests.of(queryFromSubnet("10.2.3", 24)),
+                                refusingHandler());
 
         assertThat(ResponseCode.name(reply.code())).isEqualTo(code);
         assertThat(reply.options())
@@ -268,7 +303,9 @@ final class AnswerSelectionTest {
 
         Reply reply =
                 plugin(options(101, 9, true, false), shared)
-                        .serve(DnsTestRequests.of(queryFromSubnet("10.9.3", 24)), refusingHandler());
+                        .serve(
+                                DnsTestRequests.of(queryFromSubnet("10.9.3", 24)),
+                                refusingHandler());
 
         assertThat(addresses(reply)).containsExactly("192.0.2.1");
     }
@@ -287,6 +324,7 @@ final class AnswerSelectionTest {
                         second ->
                                 assertThat(second)
                                         .contains("2. fra: left out: 90% of the member is taken"));
-        assertThat(resolve(PortolanPluginSettings.AnswerOptions.DEFAULT, why).code()).isEqualTo(ResponseCode.NXDOMAIN);
+        assertThat(resolve(PortolanPluginSettings.AnswerOptions.DEFAULT, why).code())
+                .isEqualTo(ResponseCode.NXDOMAIN);
     }
 }

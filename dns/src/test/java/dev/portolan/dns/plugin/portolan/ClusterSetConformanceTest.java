@@ -2,8 +2,8 @@ package dev.portolan.dns.plugin.portolan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
 import dev.portolan.dns.wire.DomainName;
@@ -25,15 +25,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Compares responses, decoded by dnsjava, with those of CoreDNS's multicluster plugins and the examples in KEP-1645.
+ * Compares responses, decoded by dnsjava, with those of CoreDNS's multicluster plugins and the
+ * examples in KEP-1645.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ClusterSetConformanceTest {
-    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("dns-excluded.txt");
+    private static final Map<String, String> EXCLUDED =
+            ConformanceCases.exclusions("dns-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<Case> cases() {
-        return ConformanceCases.select("dns-cases.json", ClusterSetConformanceTest::isClusterSetCase).stream()
+        return ConformanceCases.select(
+                        "dns-cases.json", ClusterSetConformanceTest::isClusterSetCase)
+                .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);
     }
@@ -61,7 +65,10 @@ class ClusterSetConformanceTest {
 
         Reply reply =
                 new ClusterSetResolver(settings, catalog, "portolan", new Random(1))
-                        .answer(query, queryZone, new ClientLocation.InMember(FixtureCatalog.IMPORTER));
+                        .answer(
+                                query,
+                                queryZone,
+                                new ClientLocation.InMember(FixtureCatalog.IMPORTER));
         ExpectedAnswer.of(json).check(query, reply);
         PASSED.incrementAndGet();
     }
@@ -80,8 +87,9 @@ class ClusterSetConformanceTest {
     }
 
     /**
- * Returns true if a single-cluster case also applies to a cluster set, because it involves no endpoint names or ExternalName services.
- */
+     * Returns true if a single-cluster case also applies to a cluster set, because it involves no
+     * endpoint names or ExternalName services.
+     */
     private static boolean appliesToClusterSet(JsonNode json) {
         DomainName name = DomainName.parse(json.path("qname").asText());
         DomainName zone = DomainName.parse("cluster.local.");
@@ -105,7 +113,10 @@ class ClusterSetConformanceTest {
         }
         String fixture = json.path("fixture").asText();
         return FixtureCatalog.of(
-                ConformanceCases.read("dns-fixtures.json").path("fixtures").path(fixture).path("data"));
+                ConformanceCases.read("dns-fixtures.json")
+                        .path("fixtures")
+                        .path(fixture)
+                        .path("data"));
     }
 
     record Case(JsonNode json) {

@@ -2,12 +2,12 @@ package dev.portolan.dns.plugin.portolan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.member.MemberAvailability;
 import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
@@ -22,12 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Builds a service catalog from the ServiceImports and EndpointSlices in the namespace {@code testns} of a CoreDNS test fixture.
+ * Builds a service catalog from the ServiceImports and EndpointSlices in the namespace {@code
+ * testns} of a CoreDNS test fixture.
  */
 final class FixtureCatalog {
-    /**
- * The member cluster that imports the fixture's services.
- */
+    /** The member cluster that imports the fixture's services. */
     static final ClusterName IMPORTER = new ClusterName("importer");
 
     private FixtureCatalog() {}
@@ -87,7 +86,8 @@ final class FixtureCatalog {
                 List.of());
     }
 
-    static ServiceExporter exporter(String cluster, List<ServicePort> ports, List<ServiceEndpoint> endpoints) {
+    static ServiceExporter exporter(
+            String cluster, List<ServicePort> ports, List<ServiceEndpoint> endpoints) {
         return new ServiceExporter(
                 new ClusterName(cluster), MemberAvailability.READY, ports, List.of(), endpoints);
     }

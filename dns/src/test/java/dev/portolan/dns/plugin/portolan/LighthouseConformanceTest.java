@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.member.MemberAvailability;
 import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
@@ -42,11 +42,14 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs the test cases of Submariner's Lighthouse. Only the rcode and the answer section are compared, because Lighthouse omits the SOA from negative responses and the addresses from SRV responses.
+ * Runs the test cases of Submariner's Lighthouse. Only the rcode and the answer section are
+ * compared, because Lighthouse omits the SOA from negative responses and the addresses from SRV
+ * responses.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class LighthouseConformanceTest {
-    private static final Map<String, String> EXCLUDED = ConformanceCases.exclusions("lighthouse-excluded.txt");
+    private static final Map<String, String> EXCLUDED =
+            ConformanceCases.exclusions("lighthouse-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
 
@@ -94,7 +97,8 @@ class LighthouseConformanceTest {
 
         Reply reply =
                 plugin.serve(
-                        DnsTestRequests.of(query), request -> Reply.failure(Rcode.BADCOOKIE, "next", ""));
+                        DnsTestRequests.of(query),
+                        request -> Reply.failure(Rcode.BADCOOKIE, "next", ""));
 
         ExpectedAnswer.of(testCase.json()).check(query, reply);
         PASSED.incrementAndGet();
@@ -176,8 +180,9 @@ class LighthouseConformanceTest {
     }
 
     /**
- * Infers endpoints from a case's title. The original tests add them at run time, so the extracted cases lack them.
- */
+     * Infers endpoints from a case's title. The original tests add them at run time, so the
+     * extracted cases lack them.
+     */
     private static List<ServiceEndpoint> endpointsFromTitle(String title) {
         if (title.contains("no endpoint")) {
             return List.of();
@@ -191,9 +196,7 @@ class LighthouseConformanceTest {
         return StreamSupport.stream(array.spliterator(), false).map(JsonNode::asText).toList();
     }
 
-    /**
- * A test case, with unresolved Go constants replaced by protocol names.
- */
+    /** A test case, with unresolved Go constants replaced by protocol names. */
     record Case(JsonNode json) {
         Case {
             ObjectNode normalized = json.deepCopy();

@@ -2,13 +2,13 @@ package dev.portolan.dns.plugin.portolan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.member.MemberAvailability;
 import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
@@ -28,9 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/**
- * Tests which names a transferred cluster set zone contains under each naming schema.
- */
+/** Tests which names a transferred cluster set zone contains under each naming schema. */
 class LighthouseZoneTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final List<ServicePort> PORTS = List.of(new ServicePort("http", "TCP", 80));
@@ -66,7 +64,8 @@ class LighthouseZoneTest {
         "MCS, web.shop.svc, 2",
         "MCS, tyo.web.shop.svc, 0",
     })
-    void containsClusterNamesOnlyWithLighthouseSchema(NamingSchema schema, String name, int answers) {
+    void containsClusterNamesOnlyWithLighthouseSchema(
+            NamingSchema schema, String name, int answers) {
         var settings =
                 new PortolanPluginSettings(
                         List.of(ZONE),
@@ -79,7 +78,8 @@ class LighthouseZoneTest {
                         List.of());
         Zone zone =
                 new ClusterSetZoneBuilder(
-                                new ClusterSetResolver(settings, CATALOG, "portolan", new Random(1)),
+                                new ClusterSetResolver(
+                                        settings, CATALOG, "portolan", new Random(1)),
                                 ZONE,
                                 ClientLocation.anywhere())
                         .build();

@@ -14,9 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Instant;
 
-/**
- * Tests the parsing of the {@code portolan} directive and its error messages.
- */
+/** Tests the parsing of the {@code portolan} directive and its error messages. */
 class PortolanSetupTest {
     @ParameterizedTest
     @ValueSource(

@@ -20,8 +20,8 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import org.junit.jupiter.api.Test;
@@ -34,9 +34,7 @@ import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/**
- * Tests responses for unusual and oversized services reported by a member cluster.
- */
+/** Tests responses for unusual and oversized services reported by a member cluster. */
 final class ReportedEndpointsTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final Namespace SHOP = new Namespace("shop");
@@ -54,7 +52,8 @@ final class ReportedEndpointsTest {
 
     @Test
     void aServiceWithoutAReadyPodHasNoAddresses() {
-        List<ServiceEndpoint> unready = List.of(new ServiceEndpoint("10.0.0.1", Optional.empty(), false));
+        List<ServiceEndpoint> unready =
+                List.of(new ServiceEndpoint("10.0.0.1", Optional.empty(), false));
         report("db", true, 1, unready);
         report("web", false, 1, unready);
         assertThat(resolve("db", RecordType.A).code()).isEqualTo(ResponseCode.NXDOMAIN);
@@ -79,7 +78,10 @@ final class ReportedEndpointsTest {
                 1,
                 List.of(new ServiceEndpoint("10.0.0.1", Optional.of("x".repeat(64)), true)));
         report("db", true, 1, List.of(ready("10.0.0.2")));
-        assertThat(new ClusterSetZoneBuilder(resolver(), ZONE, ClientLocation.anywhere()).build().axfrRecords())
+        assertThat(
+                        new ClusterSetZoneBuilder(resolver(), ZONE, ClientLocation.anywhere())
+                                .build()
+                                .axfrRecords())
                 .extracting(ResourceRecord::owner)
                 .contains(name("db"));
     }
@@ -97,7 +99,10 @@ final class ReportedEndpointsTest {
                         .toList());
         DomainName endpoint = name("10-0-70-1.fra.db");
 
-        assertThat(new ClusterSetZoneBuilder(resolver(), ZONE, ClientLocation.anywhere()).build().axfrRecords())
+        assertThat(
+                        new ClusterSetZoneBuilder(resolver(), ZONE, ClientLocation.anywhere())
+                                .build()
+                                .axfrRecords())
                 .filteredOn(record -> record.owner().equals(endpoint))
                 .extracting(ResourceRecord::type)
                 .containsExactlyInAnyOrder(RecordType.A, RecordType.SRV);
@@ -131,12 +136,15 @@ final class ReportedEndpointsTest {
         }
 
         IntPredicate isCached =
-                turn -> cache.getOrCompute(db, client, turn, resolver.catalog(), Optional::empty).isPresent();
+                turn ->
+                        cache.getOrCompute(db, client, turn, resolver.catalog(), Optional::empty)
+                                .isPresent();
         assertThat(IntStream.range(0, 100).filter(isCached).count()).isEqualTo(100);
         assertThat(IntStream.range(100, 1100).filter(isCached).count()).isBetween(300L, 350L);
     }
 
-    private void report(String service, boolean headless, int ports, List<ServiceEndpoint> endpoints) {
+    private void report(
+            String service, boolean headless, int ports, List<ServiceEndpoint> endpoints) {
         var spec =
                 new MemberService.Spec(
                         service,

@@ -2,10 +2,10 @@ package dev.portolan.dns.plugin.portolan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.discovery.routing.RoutingPreference;
-import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.wire.DomainName;
@@ -27,9 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/**
- * Tests for which clients, and for how long, a cached cluster set response may be reused.
- */
+/** Tests for which clients, and for how long, a cached cluster set response may be reused. */
 final class ResponseValidityTest {
     private static final Duration MAX_STALENESS = Duration.ofHours(1);
     private static final ClusterName FRA = new ClusterName("fra");
@@ -45,16 +43,19 @@ final class ResponseValidityTest {
                             true,
                             Optional.empty(),
                             new PortolanPluginSettings.AnswerOptions(
-                                    80, RoutingPreference.Nearest.FIRST, 9, false, false, MAX_STALENESS),
+                                    80,
+                                    RoutingPreference.Nearest.FIRST,
+                                    9,
+                                    false,
+                                    false,
+                                    MAX_STALENESS),
                             AnswerRules.COREDNS,
                             List.of()),
                     source,
                     ClientLocation.anywhere(),
                     new Random(1));
 
-    /**
- * A catalog source whose revision and staleness the test controls.
- */
+    /** A catalog source whose revision and staleness the test controls. */
     private static final class FakeCatalogSource implements CatalogSource {
         private ServiceCatalog catalog = catalogAt(7);
         private Duration staleness = Duration.ZERO;
@@ -62,7 +63,9 @@ final class ResponseValidityTest {
         static ServiceCatalog catalogAt(long revision) {
             return ServiceCatalog.of(
                     new Revision(revision),
-                    List.of(AnswerSelectionTest.cart(AnswerSelectionTest.exporter(FRA, 0, "192.0.2.1"))),
+                    List.of(
+                            AnswerSelectionTest.cart(
+                                    AnswerSelectionTest.exporter(FRA, 0, "192.0.2.1"))),
                     ClientNetworks.of(Map.of(FRA, List.of("10.1.0.0/16"))),
                     new LatencyMatrix(Map.of()));
         }

@@ -1,9 +1,9 @@
 package dev.portolan.dns.plugin.portolan;
 
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.resource.Revision;
@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Builds a catalog with the services used in the examples of KEP-1645.
- */
+/** Builds a catalog with the services used in the examples of KEP-1645. */
 final class SpecificationCatalog {
     private static final ServicePort HTTPS = new ServicePort("https", "TCP", 443);
 

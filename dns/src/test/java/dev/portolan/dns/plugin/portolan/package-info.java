@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code portolan} plugin.
- */
+/** Tests of the {@code portolan} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.portolan;
 

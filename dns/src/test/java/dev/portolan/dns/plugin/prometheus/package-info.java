@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code prometheus} plugin.
- */
+/** Tests of the {@code prometheus} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.prometheus;
 

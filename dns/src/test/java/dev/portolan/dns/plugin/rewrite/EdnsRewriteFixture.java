@@ -16,9 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Computes the expected and actual EDNS options for a {@link RewriteCase}.
- */
+/** Computes the expected and actual EDNS options for a {@link RewriteCase}. */
 final class EdnsRewriteFixture {
     private EdnsRewriteFixture() {}
 
@@ -27,8 +25,9 @@ final class EdnsRewriteFixture {
     }
 
     /**
- * Applies the rules in front of a stub that echoes the query's options, and returns the options of the response.
- */
+     * Applies the rules in front of a stub that echoes the query's options, and returns the options
+     * of the response.
+     */
     static List<EdnsOption> actualOptions(RewriteCase testCase, List<String> rules) {
         boolean hasOpt = !testCase.table().equals("edns0NoOPTRevertTests");
         Query query =
@@ -55,7 +54,8 @@ final class EdnsRewriteFixture {
                         forwarded ->
                                 Reply.answer("", List.of(), List.of())
                                         .withOptions(
-                                                forwarded.query()
+                                                forwarded
+                                                        .query()
                                                         .edns()
                                                         .map(Query.Edns::options)
                                                         .orElse(List.of())))
@@ -77,9 +77,7 @@ final class EdnsRewriteFixture {
         return options;
     }
 
-    /**
- * Encodes a client subnet in wire format, which omits the address bytes beyond the prefix.
- */
+    /** Encodes a client subnet in wire format, which omits the address bytes beyond the prefix. */
     private static EdnsOption subnet(JsonNode node) {
         int bits = node.path("SourceNetmask").asInt();
         var data = new ByteArrayOutputStream();

@@ -5,9 +5,9 @@ import static dev.portolan.dns.fixture.CorefilePlugins.quoted;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.dns.conformance.ExpectedAnswer;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordClass;
@@ -21,15 +21,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/**
- * A row of the table-driven tests of CoreDNS's rewrite plugin, with typed access to its fields.
- */
+/** A row of the table-driven tests of CoreDNS's rewrite plugin, with typed access to its fields. */
 record RewriteCase(JsonNode json) {
     static final String IPV4_CLIENT = "10.240.0.1";
 
     /**
- * Extracts the table name from the source reference {@code .../name_test.go:TABLE#ROW@LINE}.
- */
+     * Extracts the table name from the source reference {@code .../name_test.go:TABLE#ROW@LINE}.
+     */
     String table() {
         return json.path("source").asText().replaceAll(".*:|#.*", "");
     }
@@ -64,8 +62,8 @@ record RewriteCase(JsonNode json) {
     }
 
     /**
- * Parses records, which a row stores as Go calls: {@code {"call": "test.A", "args": ["..."]}}.
- */
+     * Parses records, which a row stores as Go calls: {@code {"call": "test.A", "args": ["..."]}}.
+     */
     List<ResourceRecord> records(String field) throws IOException {
         List<ResourceRecord> records = new ArrayList<>();
         for (JsonNode call : field(field)) {
@@ -75,9 +73,7 @@ record RewriteCase(JsonNode json) {
         return records;
     }
 
-    /**
- * Returns the rule's arguments in Corefile syntax.
- */
+    /** Returns the rule's arguments in Corefile syntax. */
     String args() {
         return quoteAndJoin(field("args"));
     }
@@ -94,9 +90,7 @@ record RewriteCase(JsonNode json) {
         return request(query, IPV4_CLIENT, Request.InternalResolver.REFUSE_ALL);
     }
 
-    /**
- * Builds a request with the ports and server address that CoreDNS's tests use.
- */
+    /** Builds a request with the ports and server address that CoreDNS's tests use. */
     static Request request(Query query, String client, Request.InternalResolver resolver) {
         return new Request(
                 query,

@@ -1,9 +1,9 @@
 package dev.portolan.dns.plugin.rewrite;
 
-import static dev.portolan.dns.plugin.rewrite.RewriteCase.request;
-import static dev.portolan.dns.plugin.rewrite.RewriteCase.quoteAndJoin;
-import static dev.portolan.dns.plugin.rewrite.EdnsRewriteFixture.expectedOptions;
 import static dev.portolan.dns.plugin.rewrite.EdnsRewriteFixture.actualOptions;
+import static dev.portolan.dns.plugin.rewrite.EdnsRewriteFixture.expectedOptions;
+import static dev.portolan.dns.plugin.rewrite.RewriteCase.quoteAndJoin;
+import static dev.portolan.dns.plugin.rewrite.RewriteCase.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,7 +33,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * Runs the table-driven tests of CoreDNS's rewrite plugin. Some rows contain only input and output; their rules are reconstructed here from the names they use.
+ * Runs the table-driven tests of CoreDNS's rewrite plugin. Some rows contain only input and output;
+ * their rules are reconstructed here from the names they use.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class RewriteConformanceTest {
@@ -91,7 +92,8 @@ class RewriteConformanceTest {
             """;
 
     static Stream<RewriteCase> cases() {
-        return ConformanceCases.select("dns-cases.json", node -> node.path("kind").asText().equals("rewrite"))
+        return ConformanceCases.select(
+                        "dns-cases.json", node -> node.path("kind").asText().equals("rewrite"))
                 .stream()
                 .map(RewriteCase::new);
     }
@@ -111,7 +113,8 @@ class RewriteConformanceTest {
                 var mapping =
                         new AnswerNameMapping.Subtree(
                                 DomainName.parse("example.com."), DomainName.parse("example.org."));
-                assertThat(mapping.apply(testCase.name("src"))).isEqualTo(testCase.name("expected"));
+                assertThat(mapping.apply(testCase.name("src")))
+                        .isEqualTo(testCase.name("expected"));
             }
             case "TestRewriteDefaultRevertPolicy", "TestRewrite" -> checkQuestion(testCase);
             case "tests" -> checkResponse(testCase, SWAP_LABELS_RULE);
@@ -119,11 +122,13 @@ class RewriteConformanceTest {
             case "doTTLTests" -> checkTtl(testCase);
             case "doTestCNameTargetTests" -> checkCname(testCase);
             case "edns0NoOPTRevertTests" ->
-                    assertThat(actualOptions(testCase, List.of("rewrite " + testCase.args()))).isEmpty();
+                    assertThat(actualOptions(testCase, List.of("rewrite " + testCase.args())))
+                            .isEmpty();
             case "TestEdns0MultiRule" -> {
                 List<String> rules = new ArrayList<>();
                 for (JsonNode rule : testCase.field("rules")) {
-                    rules.add("rewrite " + quoteAndJoin(rule).replaceFirst("\"stop\"", "stop edns0"));
+                    rules.add(
+                            "rewrite " + quoteAndJoin(rule).replaceFirst("\"stop\"", "stop edns0"));
                 }
                 assertThat(actualOptions(testCase, rules)).isEqualTo(expectedOptions(testCase));
             }
@@ -141,9 +146,7 @@ class RewriteConformanceTest {
         ConformanceCases.report("rewrite", PASSED.get(), 0);
     }
 
-    /**
- * Checks the owner name in the response to a rewritten query.
- */
+    /** Checks the owner name in the response to a rewritten query. */
     private static void checkOwnerName(RewriteCase testCase) {
         Plugin plugin =
                 CorefilePlugins.of(
@@ -182,8 +185,9 @@ class RewriteConformanceTest {
     }
 
     /**
- * Checks the restored names in the response or, for a {@code noRevert} row, the name that the next plugin receives.
- */
+     * Checks the restored names in the response or, for a {@code noRevert} row, the name that the
+     * next plugin receives.
+     */
     private static void checkResponse(RewriteCase testCase, String rule) throws IOException {
         List<ResourceRecord> answers = testCase.records("answer");
         List<ResourceRecord> extra = testCase.records("extra");
@@ -219,8 +223,8 @@ class RewriteConformanceTest {
                                 request -> Reply.answer("", answers, List.of()));
         assertThat(reply.answers())
                 .hasSameSizeAs(answers)
-                .allSatisfy(
-                        record -> assertThat(record.ttl()).isEqualTo(testCase.field("ttl").asLong()));
+                .allSatisfy(record ->
+                        assertThat(record.ttl()).isEqualTo(testCase.field("ttl").asLong()));
     }
 
     private static void checkCname(RewriteCase testCase) throws IOException {

@@ -22,9 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 
 class RewritePluginTest {
-    /**
- * Sends a query through the rules to a stub that answers with {@code NAME CNAME host.NAME}.
- */
+    /** Sends a query through the rules to a stub that answers with {@code NAME CNAME host.NAME}. */
     private static Reply resolve(String rules, String name) {
         return CorefilePlugins.of("rewrite", rules)
                 .serve(

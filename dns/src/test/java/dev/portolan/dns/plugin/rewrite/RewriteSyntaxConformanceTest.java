@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/**
- * Checks that the parser accepts and rejects the same rewrite rules as CoreDNS.
- */
+/** Checks that the parser accepts and rejects the same rewrite rules as CoreDNS. */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class RewriteSyntaxConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
@@ -53,9 +51,7 @@ class RewriteSyntaxConformanceTest {
     }
 
     record Case(JsonNode json) {
-        /**
- * Returns the mode and field, which CoreDNS's tables for a single rule type omit.
- */
+        /** Returns the mode and field, which CoreDNS's tables for a single rule type omit. */
         private String rulePrefix() {
             String source = json.path("source").asText();
             String mode = json.path("expected").path("next").asText();

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code rewrite} plugin.
- */
+/** Tests of the {@code rewrite} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.rewrite;
 

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code secondary} plugin.
- */
+/** Tests of the {@code secondary} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.secondary;
 

@@ -45,7 +45,8 @@ class SignedZoneFileTest {
     @BeforeEach
     void writeZoneAndKey() throws Exception {
         Files.writeString(directory.resolve("db.example.org"), ZONE);
-        DnssecKeyFiles.write(directory.resolve("Kexample.org.+013+1"), "example.org.", DnssecKeyFiles.KSK_FLAGS);
+        DnssecKeyFiles.write(
+                directory.resolve("Kexample.org.+013+1"), "example.org.", DnssecKeyFiles.KSK_FLAGS);
         file =
                 new SignedZoneFile(
                         DomainName.parse("example.org."),
@@ -64,7 +65,8 @@ class SignedZoneFileTest {
         assertThat(file.reasonToSign()).isEmpty();
 
         now = now.plus(SignedZoneFile.RESIGN_AFTER);
-        assertThat(file.reasonToSign()).hasValueSatisfying(reason -> assertThat(reason).contains("signed at"));
+        assertThat(file.reasonToSign())
+                .hasValueSatisfying(reason -> assertThat(reason).contains("signed at"));
     }
 
     @Test

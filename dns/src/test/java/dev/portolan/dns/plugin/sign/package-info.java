@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code sign} plugin.
- */
+/** Tests of the {@code sign} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.sign;
 

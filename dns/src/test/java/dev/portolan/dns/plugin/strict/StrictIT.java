@@ -30,7 +30,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Checks that, with {@code strict}, responses from signed zones match those of Knot DNS, including denial-of-existence proofs.
+ * Checks that, with {@code strict}, responses from signed zones match those of Knot DNS, including
+ * denial-of-existence proofs.
  */
 @Timeout(180)
 class StrictIT {
@@ -128,8 +129,9 @@ class StrictIT {
     }
 
     /**
- * Returns the rcode, flags and sorted records. The zone's own NS records are removed because Knot omits them from the authority section.
- */
+     * Returns the rcode, flags and sorted records. The zone's own NS records are removed because
+     * Knot omits them from the authority section.
+     */
     private static String normalizedResponse(int port, String query) throws Exception {
         String[] words = query.split(" ");
         return dig(

@@ -2,12 +2,12 @@ package dev.portolan.dns.plugin.strict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.member.MemberAvailability;
+import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientNetworks;
-import dev.portolan.discovery.service.ServiceExporter;
+import dev.portolan.discovery.member.MemberAvailability;
 import dev.portolan.discovery.service.ImportType;
 import dev.portolan.discovery.service.ImportedService;
-import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.service.ServiceExporter;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.fixture.TestPluginChain;
 import dev.portolan.dns.kubernetes.ClusterDnsFixture;
@@ -34,9 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Compares the rcode and answer count of responses with and without {@code strict}.
- */
+/** Compares the rcode and answer count of responses with and without {@code strict}. */
 class StrictTest {
     @TempDir private Path directory;
 
@@ -71,7 +69,9 @@ class StrictTest {
                                 new MemberAvailability(true, false, 10),
                                 ports,
                                 List.of("192.0.2.1"),
-                                List.of(new ServiceEndpoint("10.9.9.9", Optional.of("pod"), true)))),
+                                List.of(
+                                        new ServiceEndpoint(
+                                                "10.9.9.9", Optional.of("pod"), true)))),
                 Map.of(),
                 List.of());
     }
@@ -99,10 +99,12 @@ class StrictTest {
                     _udp.web.shop.svc.cluster.local       | A   | NXDOMAIN 0 | NXDOMAIN 0
                     10.in-addr.arpa                       | PTR | NXDOMAIN 0 | NOERROR 0
                     """)
-    void correctsClusterZoneResponses(String name, String type, String expectedDefault, String expectedStrict) {
+    void correctsClusterZoneResponses(
+            String name, String type, String expectedDefault, String expectedStrict) {
         String plugins = "kubernetes cluster.local in-addr.arpa";
 
-        assertThat(resolve(chain(plugins, CLUSTER.source()), name, type)).isEqualTo(expectedDefault);
+        assertThat(resolve(chain(plugins, CLUSTER.source()), name, type))
+                .isEqualTo(expectedDefault);
         assertThat(resolve(chain("strict\n" + plugins, CLUSTER.source()), name, type))
                 .isEqualTo(expectedStrict);
     }
@@ -123,16 +125,27 @@ class StrictTest {
                     fra.db.shop.svc.clusterset.local         | A   | NXDOMAIN 0 | NOERROR 0
                     tyo.db.shop.svc.clusterset.local         | A   | NXDOMAIN 0 | NXDOMAIN 0
                     """)
-    void correctsClusterSetZoneResponses(String name, String type, String expectedDefault, String expectedStrict) {
-        assertThat(resolve(TestPluginChain.of(block("portolan"), () -> Optional.of(CATALOG)), name, type))
+    void correctsClusterSetZoneResponses(
+            String name, String type, String expectedDefault, String expectedStrict) {
+        assertThat(
+                        resolve(
+                                TestPluginChain.of(block("portolan"), () -> Optional.of(CATALOG)),
+                                name,
+                                type))
                 .isEqualTo(expectedDefault);
-        assertThat(resolve(TestPluginChain.of(block("strict\nportolan"), () -> Optional.of(CATALOG)), name, type))
+        assertThat(
+                        resolve(
+                                TestPluginChain.of(
+                                        block("strict\nportolan"), () -> Optional.of(CATALOG)),
+                                name,
+                                type))
                 .isEqualTo(expectedStrict);
     }
 
     /**
- * Covers a CNAME whose target lacks the queried type, an ANY query, and a zone with only an apex.
- */
+     * Covers a CNAME whose target lacks the queried type, an ANY query, and a zone with only an
+     * apex.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -142,10 +155,12 @@ class StrictTest {
                     example.org       | www.example.org   | ANY | NOERROR 0 SOA  | NOERROR 1 NS
                     empty.example.org | empty.example.org | TXT | NXDOMAIN 0 SOA | NOERROR 0 SOA
                     """)
-    void correctsZoneFileResponses(String zone, String name, String type, String expectedDefault, String expectedStrict)
+    void correctsZoneFileResponses(
+            String zone, String name, String type, String expectedDefault, String expectedStrict)
             throws IOException {
         Path file = directory.resolve("db");
-        String apexRecords = "@ 60 SOA ns hostmaster 1 3600 600 86400 60\n@ 60 NS ns.example.com.\n";
+        String apexRecords =
+                "@ 60 SOA ns hostmaster 1 3600 600 86400 60\n@ 60 NS ns.example.com.\n";
         Files.writeString(
                 file,
                 zone.startsWith("empty")
@@ -155,7 +170,9 @@ class StrictTest {
 
         assertThat(resolveWithAuthority(chain(plugins, KubernetesSource.NONE), name, type))
                 .isEqualTo(expectedDefault);
-        assertThat(resolveWithAuthority(chain("strict\n" + plugins, KubernetesSource.NONE), name, type))
+        assertThat(
+                        resolveWithAuthority(
+                                chain("strict\n" + plugins, KubernetesSource.NONE), name, type))
                 .isEqualTo(expectedStrict);
     }
 

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code strict} plugin, including a comparison with Knot DNS.
- */
+/** Tests of the {@code strict} plugin, including a comparison with Knot DNS. */
 @NullMarked
 package dev.portolan.dns.plugin.strict;
 

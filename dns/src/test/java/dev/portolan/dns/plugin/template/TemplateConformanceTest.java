@@ -32,19 +32,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Runs the table-driven tests of CoreDNS's template plugin. For a row without a Corefile, one is generated from the row's fields.
+ * Runs the table-driven tests of CoreDNS's template plugin. For a row without a Corefile, one is
+ * generated from the row's fields.
  */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class TemplateConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
-    /**
- * The rcode with which CoreDNS's tests mark a response from the next plugin.
- */
+    /** The rcode with which CoreDNS's tests mark a response from the next plugin. */
     private static final int FALLTHROUGH_RCODE = 3841;
 
     static Stream<Case> cases() {
-        return ConformanceCases.select("dns-cases.json", node -> node.path("kind").asText().equals("template"))
+        return ConformanceCases.select(
+                        "dns-cases.json", node -> node.path("kind").asText().equals("template"))
                 .stream()
                 .map(Case::new);
     }
@@ -132,9 +132,11 @@ class TemplateConformanceTest {
         }
 
         /**
- * Appends a Corefile line for the text of each Go call {@code MustCompile(text)} or {@code newTemplate(name, text)}.
- */
-        private static void appendOptions(JsonNode calls, String property, int argumentIndex, StringBuilder lines) {
+         * Appends a Corefile line for the text of each Go call {@code MustCompile(text)} or {@code
+         * newTemplate(name, text)}.
+         */
+        private static void appendOptions(
+                JsonNode calls, String property, int argumentIndex, StringBuilder lines) {
             for (JsonNode call : calls) {
                 JsonNode innerCall = argumentIndex == 0 ? call : call.path("args").path(0);
                 lines.append(property)

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code template} plugin.
- */
+/** Tests of the {@code template} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.template;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.portolan.dns.fixture.DnsTestCertificates;
-import dev.portolan.dns.socket.PlaintextStream;
 import dev.portolan.dns.socket.NonBlockingStream;
+import dev.portolan.dns.socket.PlaintextStream;
 import dev.portolan.dns.socket.TlsStream;
 
 import org.junit.jupiter.api.Timeout;
@@ -28,9 +28,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 
-/**
- * Tests TLS over non-blocking sockets with the JDK and BoringSSL engines.
- */
+/** Tests TLS over non-blocking sockets with the JDK and BoringSSL engines. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TlsEngineFactoryIT {
     private static final int PAYLOAD_BYTES = 4 << 20;
@@ -40,7 +38,8 @@ class TlsEngineFactoryIT {
     @TempDir Path directory;
 
     private final TlsStream.Buffers buffers = new TlsStream.Buffers();
-    private final ByteBuffer readBuffer = ByteBuffer.allocate(2 * NonBlockingStream.READ_BUFFER_BYTES);
+    private final ByteBuffer readBuffer =
+            ByteBuffer.allocate(2 * NonBlockingStream.READ_BUFFER_BYTES);
 
     @ParameterizedTest
     @ValueSource(strings = {"JDK", "BoringSSL"})
@@ -76,7 +75,8 @@ class TlsEngineFactoryIT {
         byte[] sent = new byte[PAYLOAD_BYTES];
         new SplittableRandom(1).nextBytes(sent);
         for (int offset = 0; offset < PAYLOAD_BYTES; offset += CHUNK_BYTES) {
-            from.write(ByteBuffer.wrap(sent, offset, Math.min(CHUNK_BYTES, PAYLOAD_BYTES - offset)));
+            from.write(
+                    ByteBuffer.wrap(sent, offset, Math.min(CHUNK_BYTES, PAYLOAD_BYTES - offset)));
         }
         assertThat(from.flush()).as("flushed before the peer has read anything").isFalse();
 
@@ -97,9 +97,7 @@ class TlsEngineFactoryIT {
         return new TlsStream(new PlaintextStream(channel), engine, buffers);
     }
 
-    /**
- * Issues a server certificate. The client reuses the trust manager of these credentials.
- */
+    /** Issues a server certificate. The client reuses the trust manager of these credentials. */
     private DnsTlsCredentials credentials() throws Exception {
         DnsTestCertificates certificates = new DnsTestCertificates(directory);
         certificates.issue("server", "EC");

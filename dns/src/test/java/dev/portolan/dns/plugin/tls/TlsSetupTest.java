@@ -42,7 +42,8 @@ class TlsSetupTest {
                 "one.pem one.pem | has no private key",
             })
     void requiresExistingAndMatchingFiles(String files, String problem) {
-        List<CorefileProblem> problems = check("tls://. {\n tls " + inDirectory(files) + "\n whoami\n}\n");
+        List<CorefileProblem> problems =
+                check("tls://. {\n tls " + inDirectory(files) + "\n whoami\n}\n");
 
         if (problem == null) {
             assertThat(problems).isEmpty();

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code tls} plugin.
- */
+/** Tests of the {@code tls} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.tls;
 

@@ -9,18 +9,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * An HTTP server that stands in for a trace collector and records every request.
- */
+/** An HTTP server that stands in for a trace collector and records every request. */
 final class FakeTraceCollector implements AutoCloseable {
     private final HttpServer server;
     private final List<RecordedRequest> requests = new CopyOnWriteArrayList<>();
 
     /**
- * A request that the collector received.
- * @param methodAndPath for example {@code POST /api/v2/spans}
- * @param body the body decoded as ISO 8859-1, which preserves every byte
- */
+     * A request that the collector received.
+     *
+     * @param methodAndPath for example {@code POST /api/v2/spans}
+     * @param body the body decoded as ISO 8859-1, which preserves every byte
+     */
     record RecordedRequest(String methodAndPath, String body) {
         byte[] bytes() {
             return body.getBytes(StandardCharsets.ISO_8859_1);

@@ -10,8 +10,8 @@ import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestStore;
-import dev.portolan.dns.fixture.PluginUnderTest;
 import dev.portolan.dns.fixture.DnsTools;
+import dev.portolan.dns.fixture.PluginUnderTest;
 import dev.portolan.dns.plugin.WouldBlockSignal;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -44,9 +44,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * Tests the spans that collectors receive over real HTTP.
- */
+/** Tests the spans that collectors receive over real HTTP. */
 @Timeout(120)
 class TraceIT {
     private static final String TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -69,7 +67,8 @@ class TraceIT {
                 port -> DnsTools.dig(port, "www.example.org"));
 
         Map<String, Span> spans =
-                receivedZipkinSpans().stream().collect(Collectors.toMap(Span::name, Function.identity()));
+                receivedZipkinSpans().stream()
+                        .collect(Collectors.toMap(Span::name, Function.identity()));
         assertThat(spans).containsOnlyKeys("servedns", "cache", "minimal", "whoami");
         Span root = spans.get("servedns");
         assertThat(root.localServiceName()).isEqualTo("dns-fra");
@@ -90,7 +89,8 @@ class TraceIT {
 
     @Test
     void samplingCountsRetriedQueryOnce() throws Exception {
-        PluginUnderTest trace = PluginUnderTest.of("trace " + collector.address() + " {\nevery 3\n}");
+        PluginUnderTest trace =
+                PluginUnderTest.of("trace " + collector.address() + " {\nevery 3\n}");
         Query query = Query.of(DomainName.parse("www.example.org."), RecordType.A);
         try (AutoCloseable _ = trace.context().startupTasks().getFirst().get()) {
             for (int i = 0; i < 9; i++) {
@@ -126,7 +126,8 @@ class TraceIT {
 
     @Test
     void clientServerOptionSharesClientSpan() throws Exception {
-        withServer("https://.:0", "trace %s {\nclient_server\n}\nwhoami", port -> queryOverHttp(port));
+        withServer(
+                "https://.:0", "trace %s {\nclient_server\n}\nwhoami", port -> queryOverHttp(port));
 
         assertThat(receivedZipkinSpans())
                 .hasSize(2)
@@ -149,7 +150,8 @@ class TraceIT {
                 });
 
         assertThat(collector.requests())
-                .allSatisfy(request -> assertThat(request.methodAndPath()).isEqualTo("PUT /v0.3/traces"));
+                .allSatisfy(request ->
+                        assertThat(request.methodAndPath()).isEqualTo("PUT /v0.3/traces"));
         JsonNode traces = new ObjectMapper().readTree(collector.requests().getFirst().bytes());
         for (JsonNode trace : traces) {
             JsonNode child = trace.get(0);
@@ -198,24 +200,22 @@ class TraceIT {
             HttpResponse<byte[]> response =
                     client.send(
                             HttpRequest.newBuilder(URI.create(url))
-                                    .header("traceparent", "00-" + TRACE_ID + "-" + CLIENT_SPAN_ID + "-01")
+                                    .header(
+                                            "traceparent",
+                                            "00-" + TRACE_ID + "-" + CLIENT_SPAN_ID + "-01")
                                     .build(),
                             HttpResponse.BodyHandlers.ofByteArray());
             assertThat(response.statusCode()).isEqualTo(200);
         }
     }
 
-    /**
- * Sends queries to the server on a port.
- */
+    /** Sends queries to the server on a port. */
     @FunctionalInterface
     private interface ClientAction {
         void run(int port) throws Exception;
     }
 
-    /**
- * Starts a server, runs the action, and closes the server, which flushes all spans.
- */
+    /** Starts a server, runs the action, and closes the server, which flushes all spans. */
     private void withServer(String key, String directives, ClientAction action) throws Exception {
         try (DnsServer server =
                 DnsServer.start(

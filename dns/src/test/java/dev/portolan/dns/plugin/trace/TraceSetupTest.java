@@ -9,9 +9,7 @@ import dev.portolan.dns.corefile.Corefile;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests the error messages of the {@code trace} directive.
- */
+/** Tests the error messages of the {@code trace} directive. */
 class TraceSetupTest {
     @ParameterizedTest
     @CsvSource(

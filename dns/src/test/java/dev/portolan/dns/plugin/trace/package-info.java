@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code trace} plugin.
- */
+/** Tests of the {@code trace} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.trace;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
@@ -51,7 +51,12 @@ class TransferPluginTest {
         "192.0.2.9,    TCP, IXFR, -1, NOERROR, 4",
     })
     void transfersZoneOnlyToAllowedClients(
-            String client, DnsTransport transport, String type, long clientSerial, String code, int expectedRecords)
+            String client,
+            DnsTransport transport,
+            String type,
+            long clientSerial,
+            String code,
+            int expectedRecords)
             throws IOException {
         Zone zone =
                 ZoneFile.parse(
@@ -66,8 +71,9 @@ class TransferPluginTest {
     }
 
     /**
- * A client with an unknown serial gets the full zone. Over UDP, a response that does not fit is reduced to the SOA.
- */
+     * A client with an unknown serial gets the full zone. Over UDP, a response that does not fit is
+     * reduced to the SOA.
+     */
     @ParameterizedTest
     @CsvSource({
         "TCP, 6, 1,  6",
@@ -77,11 +83,13 @@ class TransferPluginTest {
         "TCP, 5, 1,  102",
         "UDP, 5, 1,  1",
     })
-    void ixfrReturnsOnlyChanges(DnsTransport transport, long clientSerial, int changedHosts, int expectedRecords)
+    void ixfrReturnsOnlyChanges(
+            DnsTransport transport, long clientSerial, int changedHosts, int expectedRecords)
             throws IOException {
         Zone zone = zoneWithHosts(7, changedHosts).withHistoryFrom(zoneWithHosts(6, 0));
 
-        Reply reply = requestTransfer(zone, "192.0.2.9", transport, query(RecordType.IXFR, clientSerial));
+        Reply reply =
+                requestTransfer(zone, "192.0.2.9", transport, query(RecordType.IXFR, clientSerial));
 
         assertThat(reply.answers()).hasSize(expectedRecords);
     }
@@ -98,7 +106,10 @@ class TransferPluginTest {
         QueryHandler file =
                 request ->
                         new ZoneResponder("file", List.of(), AnswerRules.COREDNS)
-                                .respond(request, Optional.of(zone), TransferPluginTest::failIfCalled);
+                                .respond(
+                                        request,
+                                        Optional.of(zone),
+                                        TransferPluginTest::failIfCalled);
         return transfer.serve(request(client, transport, query), file);
     }
 
@@ -141,11 +152,16 @@ class TransferPluginTest {
 
     private static Request request(String client, DnsTransport transport, Query query) {
         Request request =
-                DnsTestRequests.from(InetAddress.ofLiteral(client), query, Request.InternalResolver.REFUSE_ALL);
+                DnsTestRequests.from(
+                        InetAddress.ofLiteral(client), query, Request.InternalResolver.REFUSE_ALL);
         Request.ConnectionInfo connectionInfo = request.connectionInfo();
         return new Request(
                 query,
-                new Request.ConnectionInfo(connectionInfo.client(), connectionInfo.local(), transport, connectionInfo.server()),
+                new Request.ConnectionInfo(
+                        connectionInfo.client(),
+                        connectionInfo.local(),
+                        transport,
+                        connectionInfo.server()),
                 request.zone(),
                 new QueryMetadata(),
                 0,

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code transfer} plugin.
- */
+/** Tests of the {@code transfer} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.transfer;
 

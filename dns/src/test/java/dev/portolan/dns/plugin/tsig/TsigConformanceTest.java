@@ -45,9 +45,7 @@ import java.util.stream.Stream;
 
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * Runs CoreDNS's table-driven tests for required signatures and TSIG errors.
- */
+/** Runs CoreDNS's table-driven tests for required signatures and TSIG errors. */
 @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class TsigConformanceTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -170,9 +168,7 @@ class TsigConformanceTest {
         return Opcode.value(name.substring("dns.Opcode".length()).toUpperCase(Locale.ROOT));
     }
 
-    /**
- * Parses a Go set whose keys have the form {@code {"$sel":"dns.TypeAXFR"}}.
- */
+    /** Parses a Go set whose keys have the form {@code {"$sel":"dns.TypeAXFR"}}. */
     private static Set<Integer> parseCodes(JsonNode set, String kind, ToIntFunction<String> value) {
         Set<Integer> codes = new HashSet<>();
         set.fieldNames()

@@ -25,9 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/**
- * Tests TSIG interoperability with {@code dig}.
- */
+/** Tests TSIG interoperability with {@code dig}. */
 @Timeout(60)
 class TsigIT {
     private static final String SECRET = "NoTCJU+DMqFWywaPyxSijrDEA/eC3nK0xi3AMEZuPVk=";

@@ -31,12 +31,14 @@ class TsigKeyFileParserTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "key {                                        | unexpected end of file, expected \"{\"",
+                "key {                                        | unexpected end of file, expected"
+                        + " \"{\"",
                 "foo bar {                                    | expected \"key\", got \"foo\"",
                 "key a { schmecret x; };                      | unexpected token \"schmecret\"",
                 "key a { };                                   | expected secret for key \"a\"",
                 "key a { secret x; }; key a { secret x; };    | key \"a\" redefined",
-                "key a { secret                               | unexpected end of file, expected a secret"
+                "key a { secret                               | unexpected end of file, expected a"
+                        + " secret"
             })
     void reportsSyntaxErrors(String text, String message) {
         assertThatIllegalArgumentException()

@@ -1,6 +1,4 @@
-/**
- * Tests of the {@code tsig} plugin.
- */
+/** Tests of the {@code tsig} plugin. */
 @NullMarked
 package dev.portolan.dns.plugin.tsig;
 

@@ -15,15 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The HTTPS implementation of {@link LeaseApi}. A renewal is an update with the last known resourceVersion, so it conflicts if the leader has overwritten the Lease.
+ * The HTTPS implementation of {@link LeaseApi}. A renewal is an update with the last known
+ * resourceVersion, so it conflicts if the leader has overwritten the Lease.
  */
 public final class HttpLeaseApi implements LeaseApi, AutoCloseable {
     private final JsonHttpClient http;
     private final InstantSource clock;
 
-    /**
- * The last version of each Lease, so that a renewal preserves fields set by other clients.
- */
+    /** The last version of each Lease, so that a renewal preserves fields set by other clients. */
     private final Map<GroupName, Document> lastSeen = new ConcurrentHashMap<>();
 
     public HttpLeaseApi(ApiEndpoint control, InstantSource clock) {
@@ -45,12 +44,14 @@ public final class HttpLeaseApi implements LeaseApi, AutoCloseable {
     public Optional<VersionedLease> renew(VersionedLease current, VolumeLease lease) {
         Document object =
                 lease.mergeInto(
-                                lastSeen.getOrDefault(lease.group(), lease.toDocument(clock.instant())),
+                                lastSeen.getOrDefault(
+                                        lease.group(), lease.toDocument(clock.instant())),
                                 clock.instant())
                         .edit(root ->
                                 root.withObject("/metadata")
                                         .put("resourceVersion", current.resourceVersion()));
-        JsonHttpClient.Response response = http.send("PUT", path(lease.group()), Optional.of(object));
+        JsonHttpClient.Response response =
+                http.send("PUT", path(lease.group()), Optional.of(object));
         if (response.statusCode() == 409 || response.statusCode() == 404) {
             return Optional.empty();
         }
@@ -61,7 +62,8 @@ public final class HttpLeaseApi implements LeaseApi, AutoCloseable {
     private VersionedLease parseAndCache(GroupName group, Document object) {
         try {
             VersionedLease parsed =
-                    new VersionedLease(VolumeLease.read(object), object.text("metadata", "resourceVersion"));
+                    new VersionedLease(
+                            VolumeLease.read(object), object.text("metadata", "resourceVersion"));
             lastSeen.put(group, object);
             return parsed;
         } catch (DocumentException e) {

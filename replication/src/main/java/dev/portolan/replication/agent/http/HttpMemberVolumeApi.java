@@ -19,9 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The HTTPS implementation of {@link MemberVolumeApi}.
- */
+/** The HTTPS implementation of {@link MemberVolumeApi}. */
 public final class HttpMemberVolumeApi implements MemberVolumeApi, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpMemberVolumeApi.class);
     private static final String API_PREFIX = "/apis/portolan.dev/v1alpha1";
@@ -48,7 +46,8 @@ public final class HttpMemberVolumeApi implements MemberVolumeApi, AutoCloseable
 
     @Override
     public void writeStatus(VolumeGroup group, VolumeGroup.Status status) {
-        String path = API_PREFIX + "/namespaces/" + group.namespace() + "/volumegroups/" + group.name();
+        String path =
+                API_PREFIX + "/namespaces/" + group.namespace() + "/volumegroups/" + group.name();
         JsonHttpClient.Response current = http.get(path);
         requireSuccess("read " + path, current);
         Document changed = current.body().edit(root -> root.set("status", Json.tree(status)));
@@ -67,7 +66,8 @@ public final class HttpMemberVolumeApi implements MemberVolumeApi, AutoCloseable
         if (current.statusCode() != 404) {
             requireSuccess("read claim " + storage.claim(), current);
         }
-        JsonHttpClient.Response created = http.send("POST", claimsPath, Optional.of(claimManifest(namespace, storage)));
+        JsonHttpClient.Response created =
+                http.send("POST", claimsPath, Optional.of(claimManifest(namespace, storage)));
         if (created.statusCode() != 409) {
             requireSuccess("create claim " + storage.claim(), created);
         }

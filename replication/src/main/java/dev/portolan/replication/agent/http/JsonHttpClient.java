@@ -12,9 +12,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Optional;
 
-/**
- * A minimal JSON client for one API server, with a timeout on each request. Thread-safe.
- */
+/** A minimal JSON client for one API server, with a timeout on each request. Thread-safe. */
 final class JsonHttpClient implements AutoCloseable {
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
@@ -33,17 +31,16 @@ final class JsonHttpClient implements AutoCloseable {
     }
 
     /**
- * An HTTP response.
- * @param body the parsed body, or an empty object if it is not JSON
- */
+     * An HTTP response.
+     *
+     * @param body the parsed body, or an empty object if it is not JSON
+     */
     record Response(int statusCode, Document body) {
         boolean isSuccess() {
             return statusCode / 100 == 2;
         }
 
-        /**
- * Returns the status code and the server's error message.
- */
+        /** Returns the status code and the server's error message. */
         String errorMessage() {
             return "status " + statusCode + " " + body.text("message");
         }
@@ -54,8 +51,8 @@ final class JsonHttpClient implements AutoCloseable {
     }
 
     /**
- * @throws ReplicationException if no response arrives
- */
+     * @throws ReplicationException if no response arrives
+     */
     Response send(String method, String path, Optional<Document> content) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(endpoint.server().resolve(path))

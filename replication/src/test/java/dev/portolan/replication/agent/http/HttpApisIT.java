@@ -34,9 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Tests the agent's HTTP clients against a stub server with Kubernetes' optimistic concurrency.
- */
+/** Tests the agent's HTTP clients against a stub server with Kubernetes' optimistic concurrency. */
 @Timeout(30)
 class HttpApisIT {
     private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
