@@ -405,8 +405,8 @@ final class SpreadTest {
                 .hasMessage("spread by region: minGroups 3 and maxGroups 2 contradict each other");
         assertThatThrownBy(
                         () -> aPolicy("p").withSpread("region", 1, 0, 0).withMaxClusters(2).build())
-                .hasMessageStartingWith("spread takes the place of replicas.minClusters");
+                .hasMessageStartingWith("spread cannot be combined with replicas.minClusters");
         assertThatThrownBy(() -> aPolicy("p").withReplicaLimits(3, 2))
-                .hasMessage("a cluster's limits min 3 and max 2 make no sense");
+                .hasMessage("invalid replica limits min 3 and max 2");
     }
 }

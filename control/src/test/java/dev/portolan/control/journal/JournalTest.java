@@ -113,7 +113,7 @@ class JournalTest {
             assertThat(journal.read(61, 0).getFirst().index()).isEqualTo(61);
         }
         disk.flipBit("60.snapshot", 300);
-        assertOpenFails("begins with entry", "the snapshot of what came before is missing");
+        assertOpenFails("starts at entry", "the snapshot of the earlier entries is missing");
     }
 
     @Test

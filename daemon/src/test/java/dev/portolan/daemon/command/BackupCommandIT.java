@@ -123,7 +123,7 @@ class BackupCommandIT {
                                         + damaged
                                         + " is damaged in chunk 2 of 4, at bytes 2097204 to"
                                         + " 3145791: use another copy of it, or another backup\n"));
-        assertThat(createBackup(file).err()).contains("exists, and is not written over");
+        assertThat(createBackup(file).err()).contains("already exists and will not be overwritten");
         cluster.close();
         assertThat(createBackup(directory.resolve("late")))
                 .satisfies(commandResult -> assertThat(commandResult.exitCode()).isEqualTo(1))

@@ -58,8 +58,8 @@ class NodeJoinFilesTest {
 
         assertThat(exitCode).isEqualTo(1);
         assertThat(errors.toString())
-                .contains("must name this node, b, as well")
-                .contains("must name a node that runs");
+                .contains("must include this node, b")
+                .contains("must include a running node");
     }
 
     private PortolanConfig config(boolean join) {

@@ -104,7 +104,7 @@ class BadInputIT {
                 """
                 The Deployment "web" is invalid: \
                 spec.template.spec.containers[0].resources.requests[cpu]: Invalid value: "a lot": \
-                must be a quantity, as 250m, 1.5, 512Mi, 2G
+                must be a quantity, such as 250m, 1.5, 512Mi, 2G
                 """);
     }
 
@@ -266,7 +266,7 @@ class BadInputIT {
                 """,
                 """
                 The MemberCluster "nowhere" is invalid: spec: Invalid value: a member needs an \
-                endpoint, as https://10.0.0.1:6443, or a credentialsRef to a Secret with a \
+                endpoint, such as https://10.0.0.1:6443, or a credentialsRef to a Secret with a \
                 kubeconfig
                 """);
     }

@@ -93,7 +93,7 @@ class PlacementQuotaIT {
                                 .err())
                 .contains(
                         "quota compute of namespace team: 100m of 1 cpu used by others, 1250m asked"
-                                + " for by the 5 that run");
+                                + " for by the 5 running replicas");
 
         apply(quota("200m"));
         awaitUsed("requests.cpu: 600m/200m");
@@ -116,10 +116,9 @@ class PlacementQuotaIT {
                                 1,
                                 "",
                                 "The PlacementQuota \"l\" is invalid: spec: Invalid value:"
-                                        + " limits.cpu is not counted: there are pods,"
-                                        + " requests.cpu, requests.memory,"
-                                        + " requests.ephemeral-storage, and extended resources as"
-                                        + " requests.nvidia.com/gpu\n"));
+                                    + " limits.cpu is not supported: use pods, requests.cpu,"
+                                    + " requests.memory, requests.ephemeral-storage, or an extended"
+                                    + " resource such as requests.nvidia.com/gpu\n"));
     }
 
     private static void awaitPlaced(String deployment, int placed, int unplaced) {

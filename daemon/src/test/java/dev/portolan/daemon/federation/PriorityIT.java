@@ -161,7 +161,7 @@ class PriorityIT {
                                 "bad.yaml",
                                 policy("bad", "clusterAffinity: {celExpressions: [\"name ==\"]}"));
         assertThat(refused.exitCode()).isEqualTo(1);
-        assertThat(refused.err()).contains("spec.clusterAffinity", "is no expression");
+        assertThat(refused.err()).contains("spec.clusterAffinity", "is not a valid CEL expression");
         federation.run("delete", "deployment", "thrifty");
     }
 

@@ -42,7 +42,7 @@ class WorkloadAffinityIT {
         federation.awaitPlacementField(
                 "shop",
                 "{.status.reason}",
-                "waits for a workload with app=db, of which none runs anywhere; refused by"
+                "waits for a workload with app=db, but none is running; refused by"
                         + " workload-affinity: 3");
 
         federation.apply(policy("db", "clusterAffinity: {clusterNames: [gcp-london]}"));
@@ -84,8 +84,9 @@ class WorkloadAffinityIT {
                 .isEqualTo(
                         "The PlacementPolicy \"greedy\" is invalid:"
                             + " spec.workloadAntiAffinity.required[0].namespaces: Invalid value: a"
-                            + " PlacementPolicy keeps only workloads of its own namespace, default,"
-                            + " away; a ClusterPlacementPolicy may name others\n");
+                            + " PlacementPolicy may require anti-affinity only within its own"
+                            + " namespace, default; use a ClusterPlacementPolicy for other"
+                            + " namespaces\n");
     }
 
     private static String policy(String name, String spec) {

@@ -25,7 +25,7 @@ class SmallPluginSetupTest {
                     bind noone                                | 2 | not a valid IP address or interface name: noone
                     bufsize 100                               | 2 | must be between 512 and 4096
                     cancel 0                                  | 2 | longer than 0
-                    dns64 { / prefix 64:ff9b::/104 / }        | 3 | is not a network of IPv6
+                    dns64 { / prefix 64:ff9b::/104 / }        | 3 | is not an IPv6 prefix
                     dns64 { / prefix 64:ff9b::/97 / }         | 3 | invalid prefix length
                     erratic { / drop -1 / }                   | 3 | -1 must be between 0
                     errors { / consolidate 1m (?!a)b / }      | 3 | not a regular expression
@@ -34,7 +34,7 @@ class SmallPluginSetupTest {
                     header { / query set tc / }               | 3 | unknown/unsupported flag=tc
                     hosts { / fallthrough / 10.0.0.1 a / }    | 4 | unknown property '10.0.0.1'
                     loadbalance weighted                      | 2 | missing weight file argument
-                    loadbalance { / reload 10s / }            | 3 | reload is for the policy weighted
+                    loadbalance { / reload 10s / }            | 3 | reload requires the weighted policy
                     local { / localhost_prefix maybe / }      | 3 | must be on or off
                     log { / class some / }                    | 3 | invalid Class: some
                     multisocket 1025                          | 2 | exceeds maximum (1024): 1025

@@ -13,7 +13,7 @@ import java.util.Optional;
  * must be reopened. {@code toString} hides the digest, because a short password could be guessed
  * from it.
  */
-record ConnectionFingerprint(String digest) {
+public record ConnectionFingerprint(String digest) {
     /**
      * @param member the MemberCluster
      * @param secret its credentials Secret, if that exists

@@ -23,7 +23,7 @@ class ClaimFinderTest {
         assertThatThrownBy(() ->
                         ClaimFinder.find(
                                 statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
-                .hasMessageContaining("is not the name of a claim");
+                .hasMessageContaining("is not a valid claim name");
     }
 
     @Test

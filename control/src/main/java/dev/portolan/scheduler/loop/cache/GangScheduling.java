@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * annotation are placed all together or not at all.
  */
 public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
-    record GangKey(Namespace namespace, String name) {}
+    public record GangKey(Namespace namespace, String name) {}
 
     public static Optional<GangKey> keyOf(Workload workload) {
         return workload.gang().map(gang -> new GangKey(workload.ref().namespace(), gang.name()));

@@ -43,8 +43,8 @@ class DnstapSetupTest {
                     dnstap                                  | Wrong argument count
                     dnstap {;identity A;}                   | Wrong argument count
                     dnstap d.sock whole                     | expected 'full' after the socket
-                    dnstap d.sock full 1025                 | 1025 is not from 1 to 1024
-                    dnstap d.sock full 1 0                  | 0 is not from 1 to 4096
+                    dnstap d.sock full 1025                 | 1025 must be between 1 and 1024
+                    dnstap d.sock full 1 0                  | 0 must be between 1 and 4096
                     dnstap tcp://127.0.0.1                  | invalid socket address
                     dnstap udp://127.0.0.1:6000             | invalid socket address
                     dnstap tcp://127.0.0.1:66000            | invalid socket address

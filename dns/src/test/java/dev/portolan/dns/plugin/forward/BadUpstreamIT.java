@@ -56,7 +56,7 @@ class BadUpstreamIT {
 
             upstream.answerWith(query -> query.map(BadUpstreamIT::mismatchedResponse));
 
-            assertThat(resolve(forward).error()).contains("answered another question");
+            assertThat(resolve(forward).error()).contains("does not match the query");
             assertThat(upstream.queryCount()).isEqualTo(CLIENTS + ATTEMPTS);
         }
     }

@@ -252,7 +252,7 @@ final class AnswerSelectionTest {
                                 .answers()
                                 .getLast()
                                 .toString())
-                .contains("2. tyo: left out: it has just begun and is in 3 of 10 answers");
+                .contains("2. tyo: left out: in slow start, included in 3 of 10 answers");
     }
 
     @ParameterizedTest
@@ -319,11 +319,12 @@ final class AnswerSelectionTest {
                         first ->
                                 assertThat(first)
                                         .contains(
-                                                "1. tyo: at an unknown distance, 1 of 1 endpoints"
+                                                "1. tyo: latency unknown, 1 of 1 endpoints"
                                                         + " ready"),
                         second ->
                                 assertThat(second)
-                                        .contains("2. fra: left out: 90% of the member is taken"));
+                                        .contains(
+                                                "2. fra: left out: overloaded at 90% utilization"));
         assertThat(resolve(PortolanPluginSettings.AnswerOptions.DEFAULT, why).code())
                 .isEqualTo(ResponseCode.NXDOMAIN);
     }

@@ -68,7 +68,7 @@ class TlsSetupTest {
                 .singleElement()
                 .hasToString(
                         "Corefile:5 - cannot serve tls://b.org.:853: another server block of"
-                                + " tls://:853 has another tls");
+                                + " tls://:853 has different TLS settings");
     }
 
     private static String inDirectory(String files) {

@@ -20,7 +20,7 @@ class TraceSetupTest {
                     trace zipkin localhost:1 more         | 2 | Wrong argument count
                     trace http:///spans                   | 2 | invalid endpoint
                     trace {;every x;}                     | 3 | "x" is not a whole number
-                    trace {;every -1;}                    | 3 | -1 is not from 0
+                    trace {;every -1;}                    | 3 | -1 must be between 0
                     trace {;service;}                     | 3 | Wrong argument count
                     trace {;client_server maybe;}         | 3 | neither true nor false
                     trace otlp localhost {;client_server;}| 3 | requires the endpoint type zipkin
