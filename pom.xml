@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
 
   <name>Portolan</name>
-  <description>A scheduler and name service for many Kubernetes clusters.</description>
+  <description>A scheduler and DNS server for many Kubernetes clusters.</description>
   <inceptionYear>2026</inceptionYear>
 
   <licenses>
@@ -20,7 +20,7 @@
     </license>
   </licenses>
 
-  <!-- From the inside out: each module uses only modules above it. -->
+  <!-- Each module depends only on modules listed before it. -->
   <modules>
     <module>model</module>
     <module>scheduler</module>
@@ -41,15 +41,15 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Makes archives of the same sources equal, byte for byte. -->
+    <!-- Makes the jars reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The folder that builds go to. Give another one (-Dportolan.target=target-2) to run two
+    <!-- The build output folder. Override it (-Dportolan.target=target-2) to run two
          builds of one working tree side by side. -->
     <portolan.target>target</portolan.target>
 
-    <!-- Kryo 4 (below Atomix) reads AtomicBoolean's fields and uses Unsafe; Netty and zstd-jni load
-         native code. The launcher and the daemon's manifest give the same three. -->
+    <!-- Kryo 4 (used by Atomix) reads AtomicBoolean's fields and uses Unsafe; Netty and zstd-jni load
+         native code. The launcher and the daemon's manifest set the same flags. -->
     <portolan.jvm.flags>--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</portolan.jvm.flags>
     <!-- The level of Portolan's own log lines in tests: -Dportolan.test.log=DEBUG -->
     <portolan.test.log>INFO</portolan.test.log>
@@ -58,8 +58,8 @@
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
 
-    <!-- All of javac's warnings but those that speak of other people's class files and manifests, and
-         those that a record or a short constructor sets off without a fault. -->
+    <!-- All javac warnings, except those about third-party class files and manifests, and those that are
+         false positives for records and short constructors. -->
     <portolan.lint>all,-classfile,-options,-overloads,-path,-processing,-serial,-this-escape,-try</portolan.lint>
     <portolan.errorprone>-XepExcludedPaths:.*/(generated-sources|generated-test-sources)/.* -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:InlineMeSuggester:OFF -Xep:StringConcatToTextBlock:OFF</portolan.errorprone>
     <portolan.nullaway>-Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.portolan -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Parameters,picocli.CommandLine.Option,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</portolan.nullaway>
@@ -75,8 +75,8 @@
     <dnsjava.version>3.7.1</dnsjava.version>
     <fabric8.version>8.0.0</fabric8.version>
     <google-protos.version>2.64.1</google-protos.version>
-    <!-- From 33.5 on Maps.immutableEntry gives a class of java.util, which Kryo below Atomix then opens:
-         it would take one more add-opens wherever Portolan is started. -->
+    <!-- From 33.5, Maps.immutableEntry returns a java.util class. Atomix's Kryo reflects on it, which
+         would need another add-opens flag. -->
     <guava.version>33.4.8-jre</guava.version>
     <hash4j.version>0.31.0</hash4j.version>
     <jackson.version>2.22.4</jackson.version>
@@ -89,7 +89,7 @@
     <maxmind-db.version>4.2.0</maxmind-db.version>
     <micrometer.version>1.17.3</micrometer.version>
     <netty.version>4.2.20.Final</netty.version>
-    <!-- The newest whose native jars resolve too. -->
+    <!-- The newest version whose native jars resolve too. -->
     <netty-tcnative.version>2.0.81.Final</netty-tcnative.version>
     <opentelemetry.version>1.69.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
@@ -100,13 +100,13 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <vertx.version>5.2.3</vertx.version>
     <!-- Parts of 5.2.3 do not resolve; 5.2.0 is what fabric8 8.0.0 was released with. For the same
-         reason Vert.x's own list of versions is not imported. -->
+         reason the Vert.x BOM is not imported. -->
     <vertx-web.version>5.2.0</vertx-web.version>
-    <!-- The newest of the Vert.x gRPC family that resolves; runs on the newer core. -->
-    <!-- The client of the benchmarks, which drives other stores too; and where its parts disagree. -->
+    <!-- grpc-java, the client in benchmarks and tests, and two of its dependencies, pinned for convergence. -->
     <gson.version>2.14.0</gson.version>
     <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
     <grpc-java.version>1.83.0</grpc-java.version>
+    <!-- The newest Vert.x gRPC version that resolves. It runs on the newer core. -->
     <vertx-grpc.version>5.0.7</vertx-grpc.version>
     <zstd-jni.version>1.5.7-28</zstd-jni.version>
 
@@ -114,7 +114,7 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <!-- Its classes are what the schemas of the standard kinds are generated from. -->
+    <!-- The schemas of the standard kinds are generated from its classes. -->
     <kubernetes-client-java.version>27.0.0</kubernetes-client-java.version>
     <junit.version>6.1.3</junit.version>
     <ortools.version>9.15.6755</ortools.version>
@@ -194,7 +194,7 @@
         <version>${project.version}</version>
       </dependency>
 
-      <!-- Import order matters: of two lists that name one artifact, the first wins. -->
+      <!-- Import order matters: if two BOMs list an artifact, the first wins. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -209,7 +209,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Kubernetes' client brings it; Vert.x too, another version, where Maven runs on Java 21 or newer. -->
+      <!-- fabric8 depends on Jackson 3. Vert.x adds a different version if Maven runs on Java 21 or newer. -->
       <dependency>
         <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
@@ -239,7 +239,7 @@
         <scope>import</scope>
       </dependency>
 
-      <!-- Vert.x, and its HTTP client below fabric8 -->
+      <!-- Vert.x, and the HTTP client that fabric8 uses -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
@@ -308,9 +308,9 @@
         <version>${vertx-grpc.version}</version>
       </dependency>
 
-      <!-- Raft. Atomix 3.1.12 brings libraries of 2018; these are the ones it was run with. What only
-           its messaging, gossip (SWIM), configuration files and search of the class path need is left
-           out, and so are they. -->
+      <!-- Atomix 3.1.12 depends on libraries from 2018; the versions here are tested replacements. Portolan
+           does not use its messaging, gossip, configuration or class path scanning, so their dependencies
+           are excluded. -->
       <dependency>
         <groupId>io.atomix</groupId>
         <artifactId>atomix-raft</artifactId>
@@ -498,7 +498,7 @@
         <artifactId>netty-tcnative-classes</artifactId>
         <version>${netty-tcnative.version}</version>
       </dependency>
-      <!-- BoringSSL for DNS over TLS. What it depends on is itself for every other system. -->
+      <!-- BoringSSL for DNS over TLS. Its dependencies are the native jars for all other platforms. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -636,7 +636,7 @@
     <pluginManagement>
       <plugins>
         <plugin>
-          <!-- Needs the extension os-maven-plugin, which names this machine's protoc. -->
+          <!-- Needs the extension os-maven-plugin, which selects the protoc binary for this platform. -->
           <groupId>org.xolstice.maven.plugins</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>0.6.1</version>
@@ -813,7 +813,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The lowest version that we accept of what strangers can reach, with the reason. -->
+            <!-- Enforces minimum versions of the libraries that handle untrusted input. -->
             <id>no-library-below-its-floor</id>
             <goals>
               <goal>enforce</goal>
@@ -834,7 +834,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Tests hand over null on purpose; everything else is checked in them too. -->
+            <!-- NullAway is off because tests pass null on purpose. -->
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs combine.self="override">
@@ -960,8 +960,7 @@
 
   <profiles>
     <profile>
-      <!-- Compiles without Error Prone and NullAway: for the launcher's first build and for short
-           loops while writing. The full build is what counts. -->
+      <!-- Compiles without Error Prone and NullAway, for the launcher and for fast local iterations. -->
       <id>quick</id>
       <activation>
         <property>

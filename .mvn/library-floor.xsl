@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Makes a rule of the Maven Enforcer of each line in library-floor.xml. -->
+<!-- Turns each entry of library-floor.xml into a Maven Enforcer rule. -->
 <xsl:stylesheet version="1.0" xmlns:xsl="http://www.w3.org/1999/XSL/Transform">
   <xsl:template match="/floor">
     <enforcer>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Logging in tests, for all modules: warnings, and what Portolan itself has to say. -->
+<!-- Logging in tests, for all modules: INFO for Portolan, WARN for libraries. -->
 <configuration>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
