@@ -21,6 +21,8 @@
   </licenses>
 
   <!-- Each module depends only on modules listed before it. -->
+  <!-- .mvn/maven.config builds three at a time. It disables resumable downloads, whose partial files
+       Maven 3.8 shares between threads. -->
   <modules>
     <module>model</module>
     <module>scheduler</module>
@@ -54,6 +56,13 @@
     <!-- The level of Portolan's own log lines in tests: -Dportolan.test.log=DEBUG -->
     <portolan.test.log>INFO</portolan.test.log>
     <portolan.test.heap>-Xmx1500m</portolan.test.heap>
+    <!-- Test JVMs are too short-lived to repay the optimising compiler (C2). The directives limit it to
+         cryptography: only C2 uses the processor's AES instructions, and bulk TLS times out without them.
+         -DisplayVMOutput hides a notice for each excluded method. -->
+    <portolan.test.jit>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-jit.json"</portolan.test.jit>
+    <!-- JVMs that run a module's *IT classes in parallel. Modules whose tests mostly wait raise it. -->
+    <portolan.it.forks>1</portolan.it.forks>
+    <excludedGroups>slow</excludedGroups>
     <!-- Lets -Dtest=NAME with -am pass through modules that have no such test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -64,6 +73,7 @@
     <portolan.errorprone>-XepExcludedPaths:.*/(generated-sources|generated-test-sources)/.* -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:InlineMeSuggester:OFF -Xep:StringConcatToTextBlock:OFF</portolan.errorprone>
     <portolan.nullaway>-Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.portolan -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Parameters,picocli.CommandLine.Option,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</portolan.nullaway>
     <portolan.format.skip>false</portolan.format.skip>
+    <portolan.format.files>--changed</portolan.format.files>
     <skipTests>false</skipTests>
 
     <!-- Libraries -->
@@ -737,7 +747,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${portolan.jvm.flags} ${portolan.test.heap} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
+            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.test.jit} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <systemPropertyVariables>
@@ -756,7 +766,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${portolan.jvm.flags} ${portolan.test.heap} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
+            <forkCount>${portolan.it.forks}</forkCount>
+            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.test.jit} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <systemPropertyVariables>
@@ -775,7 +786,9 @@
 
     <plugins>
       <plugin>
-        <!-- Maven itself may run on an older JDK; compiler and tests get a JDK 25. -->
+        <!-- Maven itself may run on an older JDK; compiler and tests get a JDK 25. The goal is not marked
+             thread-safe, but the root module fills its cache before any other module starts, so
+             .mvn/jvm.config turns that warning off. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
@@ -834,27 +847,14 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <!-- NullAway is off because tests pass null on purpose. -->
+            <!-- The profile `full` adds Error Prone. -->
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs combine.self="override">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xlint:${portolan.lint}</arg>
                 <arg>-Werror</arg>
-                <arg>-Xplugin:ErrorProne ${portolan.errorprone} -Xep:NullAway:OFF</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -948,6 +948,7 @@
                 <exec executable="bash" failonerror="true">
                   <arg value="${project.basedir}/scripts/format"/>
                   <arg value="--check"/>
+                  <arg value="${portolan.format.files}"/>
                   <env key="FORMATTER" value="${project.build.directory}/formatter"/>
                 </exec>
               </target>
@@ -959,6 +960,50 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Adds the checks that are too slow for every build: tests tagged `slow`, Error Prone on test
+           sources, and the format of unchanged files. CI uses it. -->
+      <id>full</id>
+      <properties>
+        <excludedGroups/>
+        <portolan.format.files>.</portolan.format.files>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- NullAway is off because tests pass null on purpose. -->
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xlint:${portolan.lint}</arg>
+                    <arg>-Werror</arg>
+                    <arg>-Xplugin:ErrorProne ${portolan.errorprone} -Xep:NullAway:OFF</arg>
+                    <arg>-J-XX:+UseSerialGC</arg>
+                    <arg>-J-XX:TieredStopAtLevel=1</arg>
+                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Compiles without Error Prone and NullAway, for the launcher and for fast local iterations. -->
       <id>quick</id>

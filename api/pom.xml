@@ -18,6 +18,7 @@
     <!-- What the gRPC generator writes has an unchecked cast, and javac can't be told to pass over
          generated files. -->
     <portolan.lint>all,-classfile,-options,-overloads,-path,-processing,-serial,-this-escape,-try,-unchecked</portolan.lint>
+    <portolan.it.forks>2</portolan.it.forks>
   </properties>
 
   <dependencies>

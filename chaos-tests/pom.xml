@@ -14,6 +14,10 @@
   <name>Portolan :: chaos-tests</name>
   <description>Whole-system simulation with seeds, real processes under faults, and the repository's own rules.</description>
 
+  <properties>
+    <portolan.it.forks>2</portolan.it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.portolan</groupId>
@@ -152,6 +156,8 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
+              <!-- The end-to-end tests share one lab. -->
+              <forkCount>1</forkCount>
               <runOrder>alphabetical</runOrder>
               <systemPropertyVariables>
                 <portolan.e2e>true</portolan.e2e>

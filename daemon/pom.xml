@@ -14,6 +14,10 @@
   <name>Portolan :: daemon</name>
   <description>The composition root and the command line.</description>
 
+  <properties>
+    <portolan.it.forks>3</portolan.it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- The first on the class path: the JVM cannot keep classes as old as these ready, and would look for them in a
