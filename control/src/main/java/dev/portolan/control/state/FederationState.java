@@ -1,5 +1,10 @@
 package dev.portolan.control.state;
 
+import dev.portolan.model.placement.StoreState;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.resource.Write;
+
 import dev.portolan.model.control.LeaseStore.Lease;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -24,7 +29,7 @@ import java.util.TreeMap;
  * <p>Immutable and thread-safe. Successive states share structure, so a reader can hold a
  * consistent view cheaply.
  */
-public final class FederationState {
+public final class FederationState implements StoreState {
     private final Revision revision;
     private final Term term;
     private final PersistentSortedMap<ResourceKey, StoredObject> objects;
@@ -131,8 +136,22 @@ public final class FederationState {
         };
     }
 
-    /**
-     * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is
+    @Override
+public DryRun<WriteOutcome> dryRun(List<Write> transaction) {
+StateTransition applied = apply(new StoreCommand.Transact(transaction));
+var result = (StoreResult.WriteResult) applied.result();
+return new DryRun<>(applied.next(), result.outcome(), applied.events());
+}
+
+@Override
+public DryRun<PlanCommitter.Outcome> dryRun(PlanCommitter.Commit commit) {
+StateTransition applied = apply(new StoreCommand.CommitPlan(commit));
+var result = (StoreResult.PlanResult) applied.result();
+return new DryRun<>(applied.next(), result.outcome(), applied.events());
+}
+
+/**
+ * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is
      * outside the deduplication window, or empty if it is new.
      */
     public Optional<StoreResult> resultOf(RequestId id) {
@@ -157,23 +176,22 @@ public final class FederationState {
         return config.limits();
     }
 
+    @Override
     public Revision revision() {
         return revision;
     }
 
-    /** Returns the highest leader term applied so far. */
+    @Override
     public Term term() {
         return term;
     }
 
+    @Override
     public Optional<StoredObject> get(ResourceKey key) {
         return objects.get(key);
     }
 
-    /**
-     * Returns the objects of a type in key order, from one namespace or, for {@link
-     * Namespace#NONE}, from all.
-     */
+    @Override
     public List<StoredObject> list(ResourceType type, Namespace namespace) {
         List<StoredObject> items = new ArrayList<>();
         objects.visitFrom(
@@ -190,10 +208,7 @@ public final class FederationState {
         return items;
     }
 
-    /**
-     * Lists objects as of a past revision by undoing later changes. Returns empty if the revision
-     * is compacted or in the future.
-     */
+    @Override
     public Optional<List<StoredObject>> listAt(
             ResourceType type, Namespace namespace, Revision pastRevision) {
         if (!history.covers(pastRevision) || pastRevision.isAfter(revision)) {
@@ -212,7 +227,7 @@ public final class FederationState {
         return Optional.of(List.copyOf(items.values()));
     }
 
-    /** Returns the resource types that have at least one object. */
+    @Override
     public List<ResourceType> types() {
         List<ResourceType> types = new ArrayList<>();
         ResourceType from = new ResourceType("", "");
@@ -227,7 +242,7 @@ public final class FederationState {
         }
     }
 
-    /** Returns all changes after {@code from}, or empty if some have been compacted. */
+    @Override
     public Optional<List<WatchEvent>> changesAfter(Revision from) {
         return history.covers(from) ? Optional.of(history.eventsAfter(from)) : Optional.empty();
     }
@@ -246,7 +261,7 @@ public final class FederationState {
         return leases.get(name);
     }
 
-    /** Returns the number of objects. */
+    @Override
     public int size() {
         return objects.size();
     }

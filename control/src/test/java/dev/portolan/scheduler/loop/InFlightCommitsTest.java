@@ -1,14 +1,12 @@
 package dev.portolan.scheduler.loop;
 
+import dev.portolan.model.placement.StoreState;
+
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.StateTransition;
-import dev.portolan.control.state.StoreCommand;
-import dev.portolan.control.state.StoreResult;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.PlacementPreview;
@@ -32,7 +30,7 @@ import java.util.Optional;
  */
 final class InFlightCommitsTest {
     private final SchedulingLoop loop = new SchedulingLoop(new FirstFitDecider());
-    private FederationState state =
+    private StoreState state =
             new SchedulingLoopHarness(new FirstFitDecider())
                     .with(aCluster("fra").withCores(8))
                     .with(aPolicy("all"))
@@ -40,11 +38,7 @@ final class InFlightCommitsTest {
                     .state();
 
     InFlightCommitsTest() {
-        List<StoredObject> objects =
-                state.types().stream()
-                        .flatMap(type -> state.list(type, Namespace.NONE).stream())
-                        .toList();
-        step(new SchedulingInput.Listed(state.revision(), objects));
+        step(new SchedulingInput.Listed(state.revision(), state.listAll()));
         step(
                 new SchedulingInput.LeadershipChanged(
                         Optional.of(new Term(state.term().value() + 1))));
@@ -57,20 +51,20 @@ final class InFlightCommitsTest {
 
         step(
                 new SchedulingInput.Changed(
-                        apply(new StoreCommand.CommitPlan(release.commit())).events()));
+                        apply(state.dryRun(release.commit())).events()));
         assertThat(fits("6")).isTrue();
     }
 
     @Test
     void lateCommitResultDoesNotReleaseReservationOfNextDecision() {
         SchedulingEffect.Commit first = scale("batch", 0).getFirst();
-        StateTransition stateTransition = apply(new StoreCommand.CommitPlan(first.commit()));
-        step(new SchedulingInput.Changed(stateTransition.events()));
+        var applied = apply(state.dryRun(first.commit()));
+        step(new SchedulingInput.Changed(applied.events()));
         assertThat(scale("batch", 1)).hasSize(1);
 
         step(
                 new SchedulingInput.CommitCompleted(
-                        first, ((StoreResult.PlanResult) stateTransition.result()).outcome()));
+                        first, applied.outcome()));
         assertThat(fits("6")).isFalse();
     }
 
@@ -88,14 +82,10 @@ final class InFlightCommitsTest {
         Write update = new Write.Update(key, template, Optional.empty());
         return step(
                 new SchedulingInput.Changed(
-                        apply(new StoreCommand.Transact(List.of(update))).events()));
+                        apply(state.dryRun(List.of(update))).events()));
     }
 
-    private StateTransition apply(StoreCommand command) {
-        StateTransition stateTransition = state.apply(command);
-        state = stateTransition.next();
-        return stateTransition;
-    }
+    private <T> StoreState.DryRun<T> apply(StoreState.DryRun<T> applied) { state = applied.next(); return applied;}
 
     private List<SchedulingEffect.Commit> step(SchedulingInput input) {
         return loop.step(List.of(input), MemberClusterFixture.TRANSITION_TIME).effects().stream()

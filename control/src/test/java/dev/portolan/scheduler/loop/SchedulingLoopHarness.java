@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop;
 
+import dev.portolan.model.placement.StoreState;
+
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RetentionLimits;
@@ -63,7 +65,7 @@ public final class SchedulingLoopHarness {
     }
 
     /** Starts a new leader on an existing state. */
-    SchedulingLoopHarness(PlacementDecider decider, FederationState state) {
+    SchedulingLoopHarness(PlacementDecider decider, StoreState state) {
         simulation =
                 new LoopSimulation(
                         decider, state, MemberClusterFixture.TRANSITION_TIME, events::add);
@@ -76,7 +78,7 @@ public final class SchedulingLoopHarness {
                 .next();
     }
 
-    public FederationState state() {
+    public StoreState state() {
         return simulation.state();
     }
 

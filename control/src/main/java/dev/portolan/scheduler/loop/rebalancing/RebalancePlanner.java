@@ -1,6 +1,8 @@
 package dev.portolan.scheduler.loop.rebalancing;
 
-import dev.portolan.control.state.FederationState;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.placement.StoreState;
+
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -32,11 +34,11 @@ import java.util.function.Supplier;
  */
 public final class RebalancePlanner implements RebalancePreview {
     private final MoveProposer proposer;
-    private final Supplier<FederationState> stateSupplier;
+    private final Supplier<StoreState> stateSupplier;
     private final InstantSource clock;
 
     public RebalancePlanner(
-            MoveProposer proposer, Supplier<FederationState> stateSupplier, InstantSource clock) {
+            MoveProposer proposer, Supplier<StoreState> stateSupplier, InstantSource clock) {
         this.proposer = proposer;
         this.stateSupplier = stateSupplier;
         this.clock = clock;
@@ -44,19 +46,13 @@ public final class RebalancePlanner implements RebalancePreview {
 
     @Override
     public RebalanceProposal propose(RebalanceBudget budget) {
-        FederationState state = stateSupplier.get();
+        StoreState state = stateSupplier.get();
         ChangeTracker changes = new ChangeTracker();
         ClusterCache cache = new ClusterCache(changes);
         cache.clear(state.revision());
         WorkloadCache workloads = new WorkloadCache(cache, changes);
-        state.types()
-                .forEach(type ->
-                        state.list(type, Namespace.NONE)
-                                .forEach(object -> {
-                                    cache.put(object);
-                                    workloads.trackTemplate(object);
-                                }));
-        cache.placements().keySet().forEach(workloads::tryLoad);
+        for (StoredObject object : state.listAll()) { cache.put(object); workloads.trackTemplate(object); }
+cache.placements().keySet().forEach(workloads::tryLoad);
         SchedulingView view =
                 new SchedulingView(cache, workloads, new InFlightPlacements(changes), changes);
         PolicyMatcher matcher = cache.matcher();

@@ -1,6 +1,7 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.control.state.FederationState;
+import dev.portolan.model.placement.StoreState;
+
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementExplainer;
@@ -40,16 +41,16 @@ import java.util.stream.Stream;
  */
 public final class DecisionReplayer implements PlacementExplainer {
     private final PlacementDecider decider;
-    private final Supplier<FederationState> stateSupplier;
+    private final Supplier<StoreState> stateSupplier;
 
-    public DecisionReplayer(PlacementDecider decider, Supplier<FederationState> stateSupplier) {
+    public DecisionReplayer(PlacementDecider decider, Supplier<StoreState> stateSupplier) {
         this.decider = decider;
         this.stateSupplier = stateSupplier;
     }
 
     @Override
     public Optional<Plan> explain(Placement placement) {
-        FederationState state = stateSupplier.get();
+        StoreState state = stateSupplier.get();
         Revision baseRevision = placement.spec().basedOn();
         Optional<List<WatchEvent>> laterEvents = state.changesAfter(baseRevision);
         if (laterEvents.isEmpty() || baseRevision.isAfter(state.revision())) {

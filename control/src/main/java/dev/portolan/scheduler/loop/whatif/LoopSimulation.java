@@ -1,9 +1,7 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.StateTransition;
-import dev.portolan.control.state.StoreCommand;
-import dev.portolan.control.state.StoreResult;
+import dev.portolan.model.placement.StoreState;
+
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementPreview;
@@ -43,7 +41,7 @@ public final class LoopSimulation {
 
     private final SchedulingLoop loop;
     private final Consumer<SchedulingEffect.RecordEvent> eventListener;
-    private FederationState state;
+    private StoreState state;
     private Instant now;
     private Optional<Instant> wakeAt = Optional.empty();
     private int commitCount;
@@ -56,22 +54,20 @@ public final class LoopSimulation {
      */
     public LoopSimulation(
             PlacementDecider decider,
-            FederationState state,
+            StoreState state,
             Instant now,
             Consumer<SchedulingEffect.RecordEvent> eventListener) {
         this.loop = new SchedulingLoop(decider);
         this.eventListener = eventListener;
         this.state = state;
         this.now = now;
-        List<StoredObject> objects = new ArrayList<>();
-        state.types().forEach(type -> objects.addAll(state.list(type, Namespace.NONE)));
-        runUntilIdle(new SchedulingInput.Listed(state.revision(), objects));
+        runUntilIdle(new SchedulingInput.Listed(state.revision(), state.listAll()));
         runUntilIdle(
                 new SchedulingInput.LeadershipChanged(
                         Optional.of(new Term(state.term().value() + 1))));
     }
 
-    public FederationState state() {
+    public StoreState state() {
         return state;
     }
 
@@ -98,14 +94,10 @@ public final class LoopSimulation {
      * Applies several transactions, each computed from the state after the previous one. The loop
      * then sees all of them in one step.
      */
-    void writeAll(List<Function<FederationState, List<Write>>> changes) {
+    void writeAll(List<Function<StoreState, List<Write>>> changes) {
         List<WatchEvent> events = new ArrayList<>();
-        for (Function<FederationState, List<Write>> change : changes) {
-            StateTransition stateTransition =
-                    state.apply(new StoreCommand.Transact(change.apply(state)));
-            state = stateTransition.next();
-            events.addAll(stateTransition.events());
-        }
+        for (Function<StoreState, List<Write>> change : changes) {
+            var applied = state.dryRun(change.apply(state)); state = applied.next(); events.addAll(applied.events());}
         if (!events.isEmpty()) {
             runUntilIdle(new SchedulingInput.Changed(events));
         }
@@ -152,15 +144,7 @@ public final class LoopSimulation {
     private List<SchedulingInput> execute(SchedulingEffect effect) {
         return switch (effect) {
             case SchedulingEffect.Commit commit -> {
-                StateTransition stateTransition =
-                        apply(new StoreCommand.CommitPlan(commit.commit()));
-                commitCount += stateTransition.events().size();
-                StoreResult.PlanResult planResult =
-                        (StoreResult.PlanResult) stateTransition.result();
-                yield inputs(
-                        stateTransition.events(),
-                        new SchedulingInput.CommitCompleted(commit, planResult.outcome()));
-            }
+                var applied = state.dryRun(commit.commit()); commitCount += applied.events().size(); yield inputs(advanceTo(applied), new SchedulingInput.CommitCompleted(commit, applied.outcome()));}
             case SchedulingEffect.Delete deletion ->
                     inputs(transact(Write.delete(deletion.key(), deletion.expectedRevision())));
             case SchedulingEffect.WriteStatus status ->
@@ -187,17 +171,11 @@ public final class LoopSimulation {
     }
 
     private List<WatchEvent> transact(Write write) {
-        return apply(new StoreCommand.Transact(List.of(write))).events();
-    }
+        return advanceTo(state.dryRun(List.of(write))); }
 
-    private StateTransition apply(StoreCommand command) {
-        StateTransition stateTransition = state.apply(command);
-        state = stateTransition.next();
-        writeCount += stateTransition.events().size();
-        return stateTransition;
-    }
+private List<WatchEvent> advanceTo(StoreState.DryRun<?> applied) { state = applied.next(); writeCount += applied.events().size(); return applied.events(); }
 
-    private static List<SchedulingInput> inputs(
+private static List<SchedulingInput> inputs(
             List<WatchEvent> events, SchedulingInput... others) {
         List<SchedulingInput> inputs = new ArrayList<>();
         if (!events.isEmpty()) {

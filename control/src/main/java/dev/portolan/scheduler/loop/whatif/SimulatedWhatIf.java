@@ -1,8 +1,9 @@
 package dev.portolan.scheduler.loop.whatif;
 
+import dev.portolan.model.placement.StoreState;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.control.state.FederationState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
@@ -48,12 +49,12 @@ public final class SimulatedWhatIf implements WhatIf {
     private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
 
     private final PlacementDecider decider;
-    private final Supplier<FederationState> stateSupplier;
+    private final Supplier<StoreState> stateSupplier;
     private final InstantSource clock;
 
     public SimulatedWhatIf(
             PlacementDecider decider,
-            Supplier<FederationState> stateSupplier,
+            Supplier<StoreState> stateSupplier,
             InstantSource clock) {
         this.decider = decider;
         this.stateSupplier = stateSupplier;
@@ -62,14 +63,14 @@ public final class SimulatedWhatIf implements WhatIf {
 
     @Override
     public Outcome simulate(List<Hypothesis> hypotheses) {
-        FederationState state = stateSupplier.get();
+        StoreState state = stateSupplier.get();
         LoopSimulation simulation =
                 new LoopSimulation(decider, state, clock.instant(), event -> {});
         simulation.advanceTime(SETTLE_TIME);
         Map<WorkloadRef, Placement> before = placements(simulation.state());
         simulation.writeAll(
                 hypotheses.stream()
-                        .<Function<FederationState, List<Write>>>map(
+                        .<Function<StoreState, List<Write>>>map(
                                 hypothesis -> current -> writesFor(hypothesis, current))
                         .toList());
         simulation.advanceTime(SETTLE_TIME);
@@ -101,7 +102,7 @@ public final class SimulatedWhatIf implements WhatIf {
                                 UnselectedObjectReporter.message(applied.object())));
     }
 
-    private static SortedMap<WorkloadRef, Placement> placements(FederationState state) {
+    private static SortedMap<WorkloadRef, Placement> placements(StoreState state) {
         TreeMap<WorkloadRef, Placement> placements = new TreeMap<>();
         for (StoredObject object : state.list(ResourceType.PLACEMENTS, Namespace.NONE)) {
             Placement placement = Placement.read(object.content());
@@ -134,7 +135,7 @@ public final class SimulatedWhatIf implements WhatIf {
         return changes;
     }
 
-    private static List<Write> writesFor(Hypothesis hypothesis, FederationState state) {
+    private static List<Write> writesFor(Hypothesis hypothesis, StoreState state) {
         return switch (hypothesis) {
             case ClusterLost lost -> simulateLoss(lost.cluster(), state);
             case ClusterDrained drained ->
@@ -180,7 +181,7 @@ public final class SimulatedWhatIf implements WhatIf {
      * Returns the writes that mark a cluster as long unreachable, and fail its protected
      * applications over to the ready copy with the least lag.
      */
-    private static List<Write> simulateLoss(ClusterName cluster, FederationState state) {
+    private static List<Write> simulateLoss(ClusterName cluster, StoreState state) {
         List<Write> writes = new ArrayList<>();
         Condition unreachable =
                 new Condition(
@@ -228,13 +229,13 @@ public final class SimulatedWhatIf implements WhatIf {
      * Reads the simulated state, so a cluster that an earlier hypothesis declared lost is not
      * ready.
      */
-    private static boolean isReady(ClusterName cluster, FederationState state) {
+    private static boolean isReady(ClusterName cluster, StoreState state) {
         return state.get(MemberCluster.key(cluster))
                 .filter(object -> MemberCluster.read(object.content()).isReady())
                 .isPresent();
     }
 
-    private static StoredObject requireMember(ClusterName cluster, FederationState state) {
+    private static StoredObject requireMember(ClusterName cluster, StoreState state) {
         return state.get(MemberCluster.key(cluster))
                 .orElseThrow(() ->
                         new IllegalArgumentException(
@@ -252,7 +253,7 @@ public final class SimulatedWhatIf implements WhatIf {
      * Finds a workload's template. All resource types are searched, because the reference has only
      * a kind.
      */
-    private static StoredObject requireTemplate(WorkloadRef workload, FederationState state) {
+    private static StoredObject requireTemplate(WorkloadRef workload, StoreState state) {
         return state.types().stream()
                 .map(type -> new ResourceKey(type, workload.namespace(), workload.name()))
                 .filter(PlaceableObjects::canBePlaced)
