@@ -25,12 +25,12 @@
        Maven 3.8 shares between threads. -->
   <modules>
     <module>model</module>
-    <module>scheduler</module>
     <module>discovery</module>
     <module>dns</module>
     <module>replication</module>
     <module>control</module>
     <module>members</module>
+    <module>scheduler</module>
     <module>api</module>
     <module>simulator</module>
     <module>config</module>

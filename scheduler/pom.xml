@@ -12,7 +12,7 @@
 
   <artifactId>portolan-scheduler</artifactId>
   <name>Portolan :: scheduler</name>
-  <description>Pure placement: filter, score, spread, divide, rebalance, what-if, explain.</description>
+  <description>The placement algorithm and the scheduling loop that runs it.</description>
 
   <dependencies>
     <dependency>
@@ -23,6 +23,20 @@
       <groupId>dev.portolan</groupId>
       <artifactId>portolan-model</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-control</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -83,6 +83,15 @@ class ArchitectureTest {
     private static final Pattern GENERATED =
             Pattern.compile("dev\\.portolan\\.(api\\.(grpc|plugin)\\.v\\d+|.*jmh_generated.*)");
 
+    /**
+     * The only classes of the scheduler that may use threads and logs, with their nested classes.
+     */
+    private static final Pattern LOOP_DRIVERS =
+            Pattern.compile(
+                    "dev\\.portolan\\.scheduler\\.loop\\."
+                            + "(SchedulingLoopDriver|SchedulingEffectRunner"
+                            + "|rebalancing\\.RebalanceController)(\\$.*)?");
+
     /** Locations that the rules ignore: test classes and test fixture jars. */
     private static final Pattern TESTS = Pattern.compile(".*(/test-classes/|-tests\\.jar).*");
 
@@ -138,8 +147,7 @@ class ArchitectureTest {
     @ValueSource(strings = {"scheduler", "discovery"})
     void pureModulesUseNoDiskNetworkThreadOrClock(String module) {
         noClasses()
-                .that()
-                .resideInAPackage(packagesOf(module))
+                .that(pureClassesOf(module))
                 .should()
                 .dependOnClassesThat(
                         resideInAnyPackage(
@@ -155,8 +163,7 @@ class ArchitectureTest {
                 .because("decision logic must be a pure function")
                 .check(CLASSES);
         noClasses()
-                .that()
-                .resideInAPackage(packagesOf(module))
+                .that(pureClassesOf(module))
                 .should()
                 .callMethodWhere(
                         describe(
@@ -173,14 +180,26 @@ class ArchitectureTest {
     @ValueSource(strings = {"scheduler", "discovery"})
     void pureModulesGetTimeAndRandomnessAsArguments(String module) {
         noClasses()
-                .that()
-                .resideInAPackage(packagesOf(module))
+                .that(pureClassesOf(module))
                 .should()
                 .callCodeUnitWhere(
                         calls(System.class, "currentTimeMillis", "nanoTime", "getenv")
                                 .or(calls(Math.class, "random"))
                                 .or(calls(ThreadLocalRandom.class, "current")))
                 .because("the same input must give the same plan")
+                .check(CLASSES);
+    }
+
+    @Test
+    void placementAlgorithmDoesNotDependOnTheSchedulingLoop() {
+        noClasses()
+                .that()
+                .resideInAPackage(packagesOf("scheduler"))
+                .and()
+                .resideOutsideOfPackage(packagesOf("scheduler.loop"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(packagesOf("scheduler.loop"))
                 .check(CLASSES);
     }
 
@@ -266,6 +285,14 @@ class ArchitectureTest {
                 .haveNameNotMatching(
                         ".*[.$](Abstract[A-Z]\\w*|\\w*(Manager|Helper|Helpers|Util|Utils|Impl))(\\$.*)?")
                 .check(CLASSES);
+    }
+
+    private static DescribedPredicate<JavaClass> pureClassesOf(String module) {
+        return resideInAPackage(packagesOf(module))
+                .and(
+                        describe(
+                                "do not drive the scheduling loop",
+                                type -> !LOOP_DRIVERS.matcher(type.getName()).matches()));
     }
 
     private static String packagesOf(String module) {

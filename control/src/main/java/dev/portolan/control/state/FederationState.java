@@ -1,12 +1,9 @@
 package dev.portolan.control.state;
 
-import dev.portolan.model.placement.StoreState;
-import dev.portolan.model.resource.WriteOutcome;
-import dev.portolan.model.placement.PlanCommitter;
-import dev.portolan.model.resource.Write;
-
 import dev.portolan.model.control.LeaseStore.Lease;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -14,6 +11,8 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 
@@ -137,21 +136,21 @@ public final class FederationState implements StoreState {
     }
 
     @Override
-public DryRun<WriteOutcome> dryRun(List<Write> transaction) {
-StateTransition applied = apply(new StoreCommand.Transact(transaction));
-var result = (StoreResult.WriteResult) applied.result();
-return new DryRun<>(applied.next(), result.outcome(), applied.events());
-}
+    public DryRun<WriteOutcome> dryRun(List<Write> transaction) {
+        StateTransition applied = apply(new StoreCommand.Transact(transaction));
+        var result = (StoreResult.WriteResult) applied.result();
+        return new DryRun<>(applied.next(), result.outcome(), applied.events());
+    }
 
-@Override
-public DryRun<PlanCommitter.Outcome> dryRun(PlanCommitter.Commit commit) {
-StateTransition applied = apply(new StoreCommand.CommitPlan(commit));
-var result = (StoreResult.PlanResult) applied.result();
-return new DryRun<>(applied.next(), result.outcome(), applied.events());
-}
+    @Override
+    public DryRun<PlanCommitter.Outcome> dryRun(PlanCommitter.Commit commit) {
+        StateTransition applied = apply(new StoreCommand.CommitPlan(commit));
+        var result = (StoreResult.PlanResult) applied.result();
+        return new DryRun<>(applied.next(), result.outcome(), applied.events());
+    }
 
-/**
- * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is
+    /**
+     * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is
      * outside the deduplication window, or empty if it is new.
      */
     public Optional<StoreResult> resultOf(RequestId id) {

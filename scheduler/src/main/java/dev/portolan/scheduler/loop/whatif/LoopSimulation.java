@@ -1,14 +1,11 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.model.placement.StoreState;
-
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PluginResponse;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 import dev.portolan.scheduler.loop.SchedulingLoop;
@@ -97,7 +94,10 @@ public final class LoopSimulation {
     void writeAll(List<Function<StoreState, List<Write>>> changes) {
         List<WatchEvent> events = new ArrayList<>();
         for (Function<StoreState, List<Write>> change : changes) {
-            var applied = state.dryRun(change.apply(state)); state = applied.next(); events.addAll(applied.events());}
+            var applied = state.dryRun(change.apply(state));
+            state = applied.next();
+            events.addAll(applied.events());
+        }
         if (!events.isEmpty()) {
             runUntilIdle(new SchedulingInput.Changed(events));
         }
@@ -144,7 +144,12 @@ public final class LoopSimulation {
     private List<SchedulingInput> execute(SchedulingEffect effect) {
         return switch (effect) {
             case SchedulingEffect.Commit commit -> {
-                var applied = state.dryRun(commit.commit()); commitCount += applied.events().size(); yield inputs(advanceTo(applied), new SchedulingInput.CommitCompleted(commit, applied.outcome()));}
+                var applied = state.dryRun(commit.commit());
+                commitCount += applied.events().size();
+                yield inputs(
+                        advanceTo(applied),
+                        new SchedulingInput.CommitCompleted(commit, applied.outcome()));
+            }
             case SchedulingEffect.Delete deletion ->
                     inputs(transact(Write.delete(deletion.key(), deletion.expectedRevision())));
             case SchedulingEffect.WriteStatus status ->
@@ -171,11 +176,16 @@ public final class LoopSimulation {
     }
 
     private List<WatchEvent> transact(Write write) {
-        return advanceTo(state.dryRun(List.of(write))); }
+        return advanceTo(state.dryRun(List.of(write)));
+    }
 
-private List<WatchEvent> advanceTo(StoreState.DryRun<?> applied) { state = applied.next(); writeCount += applied.events().size(); return applied.events(); }
+    private List<WatchEvent> advanceTo(StoreState.DryRun<?> applied) {
+        state = applied.next();
+        writeCount += applied.events().size();
+        return applied.events();
+    }
 
-private static List<SchedulingInput> inputs(
+    private static List<SchedulingInput> inputs(
             List<WatchEvent> events, SchedulingInput... others) {
         List<SchedulingInput> inputs = new ArrayList<>();
         if (!events.isEmpty()) {

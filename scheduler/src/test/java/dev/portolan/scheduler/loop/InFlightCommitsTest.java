@@ -1,7 +1,5 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.model.placement.StoreState;
-
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
@@ -10,11 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.Write;
 import dev.portolan.scheduler.loop.step.SchedulingEffect;
 import dev.portolan.scheduler.loop.step.SchedulingInput;
@@ -49,9 +46,7 @@ final class InFlightCommitsTest {
         SchedulingEffect.Commit release = scale("batch", 0).getFirst();
         assertThat(fits("6")).as("the release may still be refused as stale").isFalse();
 
-        step(
-                new SchedulingInput.Changed(
-                        apply(state.dryRun(release.commit())).events()));
+        step(new SchedulingInput.Changed(apply(state.dryRun(release.commit())).events()));
         assertThat(fits("6")).isTrue();
     }
 
@@ -62,9 +57,7 @@ final class InFlightCommitsTest {
         step(new SchedulingInput.Changed(applied.events()));
         assertThat(scale("batch", 1)).hasSize(1);
 
-        step(
-                new SchedulingInput.CommitCompleted(
-                        first, applied.outcome()));
+        step(new SchedulingInput.CommitCompleted(first, applied.outcome()));
         assertThat(fits("6")).isFalse();
     }
 
@@ -80,12 +73,13 @@ final class InFlightCommitsTest {
         Document template = SchedulingManifests.deployment(name, replicas, "6");
         var key = new ResourceKey(ResourceType.DEPLOYMENTS, template.namespace(), name);
         Write update = new Write.Update(key, template, Optional.empty());
-        return step(
-                new SchedulingInput.Changed(
-                        apply(state.dryRun(List.of(update))).events()));
+        return step(new SchedulingInput.Changed(apply(state.dryRun(List.of(update))).events()));
     }
 
-    private <T> StoreState.DryRun<T> apply(StoreState.DryRun<T> applied) { state = applied.next(); return applied;}
+    private <T> StoreState.DryRun<T> apply(StoreState.DryRun<T> applied) {
+        state = applied.next();
+        return applied;
+    }
 
     private List<SchedulingEffect.Commit> step(SchedulingInput input) {
         return loop.step(List.of(input), MemberClusterFixture.TRANSITION_TIME).effects().stream()

@@ -65,8 +65,7 @@ public final class RetryQueue {
                         .anyMatch(retry -> retry != null && retry.releasesCapacity());
         due.forEach(key ->
                 retries.computeIfPresent(
-                        key,
-                        (unused, retry) -> new Retry(retry.attempts(), false, Optional.empty())));
+                        key, (_, retry) -> new Retry(retry.attempts(), false, Optional.empty())));
         return new DueRetries(due, anyReleasesCapacity);
     }
 

@@ -1,7 +1,5 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.model.placement.StoreState;
-
 import dev.portolan.control.state.FeatureLevel;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.RetentionLimits;
@@ -12,6 +10,7 @@ import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

@@ -1,7 +1,5 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.model.placement.StoreState;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -9,6 +7,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.placement.WhatIf;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Json;
@@ -53,9 +52,7 @@ public final class SimulatedWhatIf implements WhatIf {
     private final InstantSource clock;
 
     public SimulatedWhatIf(
-            PlacementDecider decider,
-            Supplier<StoreState> stateSupplier,
-            InstantSource clock) {
+            PlacementDecider decider, Supplier<StoreState> stateSupplier, InstantSource clock) {
         this.decider = decider;
         this.stateSupplier = stateSupplier;
         this.clock = clock;

@@ -1,11 +1,10 @@
 package dev.portolan.scheduler.loop.whatif;
 
-import dev.portolan.model.placement.StoreState;
-
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementExplainer;
 import dev.portolan.model.placement.Plan;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;

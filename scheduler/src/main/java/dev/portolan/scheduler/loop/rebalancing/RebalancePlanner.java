@@ -1,17 +1,15 @@
 package dev.portolan.scheduler.loop.rebalancing;
 
-import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.placement.StoreState;
-
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
+import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.rebalance.MoveProposer;
 import dev.portolan.model.rebalance.RebalanceBudget;
 import dev.portolan.model.rebalance.RebalancePreview;
 import dev.portolan.model.rebalance.RebalanceProposal;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.cache.ChangeTracker;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
@@ -51,8 +49,11 @@ public final class RebalancePlanner implements RebalancePreview {
         ClusterCache cache = new ClusterCache(changes);
         cache.clear(state.revision());
         WorkloadCache workloads = new WorkloadCache(cache, changes);
-        for (StoredObject object : state.listAll()) { cache.put(object); workloads.trackTemplate(object); }
-cache.placements().keySet().forEach(workloads::tryLoad);
+        for (StoredObject object : state.listAll()) {
+            cache.put(object);
+            workloads.trackTemplate(object);
+        }
+        cache.placements().keySet().forEach(workloads::tryLoad);
         SchedulingView view =
                 new SchedulingView(cache, workloads, new InFlightPlacements(changes), changes);
         PolicyMatcher matcher = cache.matcher();
