@@ -6,7 +6,7 @@ node:
 control:
   raft: 127.0.0.1:7443              # this node's address for Raft traffic
   peers: []                         # 1, 3 or 5 entries {name, address}, including this node; empty for a single node
-  join: false                       # true: a node without data waits to be added to a running cluster; see docs/operating.md
+  join: false                       # true: a node without data waits to be added to a running cluster; see docs/guides/operating.md
   # tls:                              # mutual TLS between nodes; default: certificates from the CA in api.pki
   #   certificate: /etc/portolan/node.crt   # with portolan://portolan/NAME as a subject alternative name (URI)
   #   key: /etc/portolan/node.key           # PKCS#8
@@ -20,12 +20,12 @@ api:
   listen: 0.0.0.0:8443
   pki: /var/lib/portolan/pki        # the certificate authority, which all control nodes share
   # tls: {certificate: /etc/portolan/tls.crt, key: /etc/portolan/tls.key}   # served for its DNS names; reloaded when it changes
-  # oidc: {issuerUrl: "https://id.example.org", clientId: portolan}         # all keys: docs/security.md
+  # oidc: {issuerUrl: "https://id.example.org", clientId: portolan}         # all keys: docs/guides/security.md
   names: []                         # additional subject alternative names for the serving certificate
   tokens: []                        # static bearer tokens: {tokenFile, user, groups}
 grpc:
   listen: 0.0.0.0:8444
-fairness:                           # each user's share of this node; see docs/limits.md
+fairness:                           # each user's share of this node; see docs/reference/limits.md
   cpuPercent: 5                     # average CPU use, as a percentage of all cores
   cpuBurst: 10s                     # CPU time that a user can save up
   watches: 500
@@ -52,7 +52,7 @@ audit: {}
 members:
   unreachableAfter: 30s             # a member whose API server fails for this long is not Ready
   observe: 10s                      # interval between probes of a member's API server
-storage:                            # storage limits for API clients; raise them together with the heap (docs/limits.md)
+storage:                            # storage limits for API clients; raise them together with the heap (docs/reference/limits.md)
   namespace: {objects: 10000, megabytes: 32}
   total: {objects: 100000, megabytes: 192}
 volumes:

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The settings for encryption at rest, TLS, OIDC and audit logging (see docs/security.md).
+ * The settings for encryption at rest, TLS, OIDC and audit logging (see docs/guides/security.md).
  *
  * @param keyFile the Tink keyset that encrypts Secrets; empty for {@code secrets.keyset} in {@code
  *     api.pki}

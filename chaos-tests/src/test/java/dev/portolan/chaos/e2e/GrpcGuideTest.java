@@ -16,7 +16,7 @@ class GrpcGuideTest {
                 Files.readString(
                         Path.of("src/test/java/dev/portolan/chaos/e2e/PlaceAndWatch.java"));
 
-        assertThat(LabFederation.ROOT.resolve("docs/grpc.md"))
+        assertThat(LabFederation.ROOT.resolve("docs/guides/grpc.md"))
                 .content()
                 .contains(source.substring(source.indexOf("/**")));
     }

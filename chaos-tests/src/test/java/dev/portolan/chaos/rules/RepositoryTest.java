@@ -119,8 +119,8 @@ class RepositoryTest {
                                     .content()
                                     .contains("## Question")
                                     .contains("## Options")
-                                    .contains("## Determination")
-                                    .contains("## What would change it"));
+                                    .contains("## Decision")
+                                    .contains("## When to revisit"));
         }
     }
 

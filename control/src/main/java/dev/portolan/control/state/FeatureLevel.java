@@ -16,7 +16,7 @@ package dev.portolan.control.state;
  * </ol>
  *
  * <p>The quota check evaluates CEL, so a library upgrade that changes a result or a cost limit
- * changes the state machine. See "Upgrade" in docs/operating.md.
+ * changes the state machine. See "Upgrade" in docs/guides/operating.md.
  */
 public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
     public static final FeatureLevel FIRST = new FeatureLevel(1);

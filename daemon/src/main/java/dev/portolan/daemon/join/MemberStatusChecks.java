@@ -89,7 +89,7 @@ record MemberStatusChecks(MemberCluster member, List<MemberCluster> allMembers) 
                         "traffic",
                         "it has no gateway, and shares no pod network with " + outsidePodNetwork,
                         DoctorFinding.rejoinAdvice(member.name())
-                                + " with --pod-network or --gateway; see docs/services.md");
+                                + " with --pod-network or --gateway; see docs/guides/services.md");
     }
 
     private DoctorFinding checkDns() {

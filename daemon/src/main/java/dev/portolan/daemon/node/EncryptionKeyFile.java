@@ -45,7 +45,7 @@ public final class EncryptionKeyFile {
                 || Files.exists(ControlNodeLayout.of(config).directory())) {
             LOG.warn(
                     "event=no_encryption_key file={} hint=\"copy it from another node; if none has"
-                            + " it, see docs/security.md to encrypt Secrets\"",
+                            + " it, see docs/guides/security.md to encrypt Secrets\"",
                     file);
         } else {
             PrivateFiles.write(file, SecretKeyset.generate().toJson());

@@ -1,4 +1,4 @@
-# The ServiceAccount as which the control cluster acts in a member, and its permissions. docs/members.md explains them.
+# The ServiceAccount as which the control cluster acts in a member, and its permissions. docs/guides/member-clusters.md explains them.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: portolan, namespace: portolan-system}

@@ -29,7 +29,7 @@ class OperatingPageTest {
         "operating.md, nodes add b=10.0.0.2:7443",
         "security.md, encryption status",
         "backup.md, backup verify /backup/monday.portolan",
-        "placing.md, what-if lose aws-frankfurt"
+        "placement.md, what-if lose aws-frankfurt"
     })
     void everyDocumentedCommandParses(String page, String expectedCommand) throws IOException {
         List<String> commands =
@@ -62,6 +62,6 @@ class OperatingPageTest {
     }
 
     private static String readPage(String name) throws IOException {
-        return Files.readString(Path.of("..", "docs", name));
+        return Files.readString(Path.of("..", "docs", "guides", name));
     }
 }

@@ -38,7 +38,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /**
- * Runs the encryption procedures of docs/security.md on three nodes, and searches their files for
+ * Runs the encryption procedures of docs/guides/security.md on three nodes, and searches their files for
  * plaintext Secret values.
  */
 @Timeout(180)

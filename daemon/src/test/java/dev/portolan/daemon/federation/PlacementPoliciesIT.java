@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Tests the placement features that docs/comparison.md compares with other multi-cluster
+ * Tests the placement features that docs/concepts/comparison.md compares with other multi-cluster
  * schedulers. Each case applies a policy with the real kubectl and checks the resulting Placement.
  */
 @Timeout(200)
