@@ -124,6 +124,7 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <!-- The schemas of the standard kinds are generated from its classes. -->
     <kubernetes-client-java.version>27.0.0</kubernetes-client-java.version>
     <junit.version>6.1.3</junit.version>
@@ -477,6 +478,16 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.commonmark</groupId>
+        <artifactId>commonmark</artifactId>
+        <version>${commonmark.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.commonmark</groupId>
+        <artifactId>commonmark-ext-heading-anchor</artifactId>
+        <version>${commonmark.version}</version>
       </dependency>
       <dependency>
         <groupId>com.code-intelligence</groupId>

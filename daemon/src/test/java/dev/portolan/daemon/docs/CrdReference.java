@@ -1,0 +1,96 @@
+package dev.portolan.daemon.docs;
+
+import static dev.portolan.daemon.docs.MarkdownPage.code;
+import static dev.portolan.daemon.docs.MarkdownPage.link;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Generates the reference of custom resources from the bundled CustomResourceDefinitions. */
+final class CrdReference {
+    private static final List<String> CONSTRAINTS = List.of("default", "enum", "minimum", "maximum", "minItems", "maxItems", "maxLength", "pattern");
+
+    private CrdReference() {}
+
+    static MarkdownPage render(Path directory) throws IOException {
+        var yaml = new YAMLMapper();
+        Path shared = directory.resolve("shared.yaml");
+        List<JsonNode> crds = new ArrayList<>();
+        try (var files = Files.list(directory)) {
+            for (Path file : files.filter(file -> !file.equals(shared)).sorted().toList()) {
+                crds.add(yaml.readTree(file.toFile()).required("spec"));
+            }
+        }
+        var page = new MarkdownPage().block("""
+                # Custom resources
+                This page lists the fields of the kinds that Portolan adds to Kubernetes. `kubectl explain KIND` shows the same descriptions.
+                In a field's path, `[]` stands for each item of a list, and `*` for each value of a map.
+                """);
+        page.table("Kind", "API group", "Versions", "Scope", "Short names");
+        for (JsonNode crd : crds) {
+            page.row(link(crd.at("/names/kind").asText()), code(crd.path("group").asText()),
+                crd.path("versions").valueStream().map(version -> values(version.path("name"))).collect(Collectors.joining(", ")),
+                crd.path("scope").asText(), values(crd.at("/names/shortNames")));
+        }
+        for (JsonNode crd : crds) {
+            JsonNode stored = crd.path("versions").valueStream().filter(version -> version.path("storage").asBoolean()).findFirst().orElseThrow();
+            addSchema(page, "## " + crd.at("/names/kind").asText(), stored.requiredAt("/schema/openAPIV3Schema"));
+        }
+        page.block("## Shared types");
+        yaml.readTree(shared.toFile()).forEachEntry((name, schema) -> addSchema(page, "### " + simpleName(name), schema));
+        return page;
+    }
+
+    private static void addSchema(MarkdownPage page, String heading, JsonNode schema) {
+        page.block(heading).block(schema.path("description").asText());
+        if (!schema.has("properties")) {
+            page.block("Type: " + type(schema));
+        }
+        page.table("Field", "Type", "Description");
+        addFields(page, "", schema);
+    }
+
+    private static void addFields(MarkdownPage page, String parent, JsonNode schema) {
+        List<String> required = schema.path("required").valueStream().map(JsonNode::asText).toList();
+        schema.path("properties").forEachEntry((name, field) -> {
+            String path = parent.isEmpty() ? name : parent + "." + name;
+            page.row(code(path), type(field) + (required.contains(name) ? "; required" : ""), field.path("description").asText());
+            addFields(page, path, field);
+        });
+        if (schema.has("items")) {
+            addFields(page, parent + "[]", schema.get("items"));
+        } else if (schema.has("additionalProperties")) {
+            addFields(page, parent + ".*", schema.get("additionalProperties"));
+        }
+    }
+
+    private static String type(JsonNode schema) {
+        return baseType(schema) + CONSTRAINTS.stream().filter(schema::has).map(name -> "; " + name + " " + values(schema.get(name))).collect(Collectors.joining());
+    }
+
+    private static String baseType(JsonNode schema) {
+        if (schema.has("$ref")) {
+            return link(simpleName(schema.get("$ref").asText()));
+        } else if (schema.has("items")) {
+            return "list of " + type(schema.get("items"));
+        } else if (schema.has("additionalProperties")) {
+            return "map of " + type(schema.get("additionalProperties"));
+        }
+        return schema.path("format").asText(schema.path("type").asText("any"));
+    }
+
+    private static String values(JsonNode value) {
+        return value.isValueNode() || value.isObject() ? code(value.isTextual() && !value.asText().isEmpty() ? value.asText() : value) : value.valueStream().map(CrdReference::values).collect(Collectors.joining(", "));
+    }
+
+    private static String simpleName(String definition) {
+        return definition.substring(definition.lastIndexOf('.') + 1);
+    }
+}
