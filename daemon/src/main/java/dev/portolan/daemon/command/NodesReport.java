@@ -1,5 +1,7 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.model.net.HostPort;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.grpc.v1.ControlNode;
@@ -107,9 +109,8 @@ final class NodesReport {
     }
 
     private static String address(ControlNode node) {
-        String host = node.getHost();
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + node.getPort();
-    }
+        return new HostPort(node.getHost(), node.getPort()).toString();
+}
 
     private static String role(ControlNode node) {
         return switch (node.getRole()) {

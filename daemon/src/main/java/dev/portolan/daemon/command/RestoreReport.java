@@ -25,7 +25,7 @@ final class RestoreReport {
                                 List.of("backup", metadata.takenAt().toString()),
                                 List.of(
                                         "node",
-                                        layout.self() + " at " + address(layout.ownAddress()))))
+                                        layout.self() + " at " + layout.ownAddress().hostAndPort())))
                 + """
 
                 Next:
@@ -45,15 +45,10 @@ final class RestoreReport {
                 .createObjectNode()
                 .put("directory", layout.directory().toString())
                 .put("node", layout.self().value())
-                .put("address", address(layout.ownAddress()))
+                .put("address", layout.ownAddress().hostAndPort())
                 .put("taken", metadata.takenAt().toString())
                 .put("revision", state.revision().value())
                 .put("objects", state.size());
     }
 
-    private static String address(NodeAddress peer) {
-        return (peer.host().contains(":") ? "[" + peer.host() + "]" : peer.host())
-                + ":"
-                + peer.port();
     }
-}

@@ -109,17 +109,8 @@ public final class DemoFederation implements AutoCloseable {
         this.random = random;
         this.lifecycle = lifecycle;
         this.files = lifecycle.add("files", files);
-        Vertx sharedVertx = Vertx.vertx();
-        this.vertx = sharedVertx;
-        lifecycle.add(
-                "vertx",
-                () ->
-                        sharedVertx
-                                .close()
-                                .toCompletionStage()
-                                .toCompletableFuture()
-                                .get(5, TimeUnit.SECONDS));
-        narrator.printStep("starting " + plan.members().size() + " member clusters");
+        this.vertx = lifecycle.addVertx();
+narrator.printStep("starting " + plan.members().size() + " member clusters");
         this.fleet =
                 lifecycle.add(
                         "fleet", SimulatedFleet.start(plan, files.members(), vertx, clock, random));
@@ -293,7 +284,7 @@ public final class DemoFederation implements AutoCloseable {
     }
 
     StoryWorld world() {
-        return new SimulatedStoryWorld(fleet, dnsAddress());
+        return new StoryWorld(fleet, dnsAddress());
     }
 
     DemoFederationClient federation() {

@@ -74,6 +74,6 @@ final class FaultConsole {
         return "available commands:\n"
                 + USAGE
                 + "members: "
-                + names.stream().collect(Collectors.joining(", "));
+                + String.join(", ", names);
     }
 }

@@ -1,62 +1,168 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.simulator.SimulatedCluster;
+import dev.portolan.simulator.SimulatedFleet;
 import dev.portolan.simulator.journal.JournalCheck;
 
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.TXTRecord;
+import org.xbill.DNS.TextParseException;
+import org.xbill.DNS.Type;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The operations that the demo's scripted outage needs outside the control cluster's API: injecting
  * faults, querying DNS, and reading a member's volume.
  */
-interface StoryWorld {
+final class StoryWorld {
+    private static final String DATABASE_CLAIM = "data-orders-0";
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
+
+    private final SimulatedFleet fleet;
+    private final InetSocketAddress dnsAddress;
+
+    StoryWorld(SimulatedFleet fleet, InetSocketAddress dnsAddress) {
+        this.fleet = fleet;
+        this.dnsAddress = dnsAddress;
+    }
+
     /** Powers a member off. Its API server, agent and pods stop; its disks are preserved. */
-    void kill(ClusterName member) throws InterruptedException;
+    void kill(ClusterName member) throws InterruptedException {
+        fleet.member(member).kill();
+    }
 
     /** Powers a member on after {@link #kill}. */
-    void restart(ClusterName member);
+    void restart(ClusterName member) {
+        fleet.member(member).restart();
+    }
 
     /** Freezes every process in a member, like SIGSTOP. Its clocks keep running. */
-    void pause(ClusterName member) throws InterruptedException;
+    void pause(ClusterName member) throws InterruptedException {
+        fleet.member(member).pause();
+    }
 
-    void resume(ClusterName member);
+    void resume(ClusterName member) {
+        fleet.member(member).resume();
+    }
 
     /** Sets the round-trip time between two members, in both directions. */
-    void setRoundTrip(ClusterName first, ClusterName second, double millis);
+    void setRoundTrip(ClusterName first, ClusterName second, double millis) {
+        fleet.network().setRoundTrip(first, second, millis);
+    }
 
     /** Returns the simulated round-trip time between two members. */
-    double roundTripMillis(ClusterName first, ClusterName second);
+    double roundTripMillis(ClusterName first, ClusterName second) {
+        return fleet.network().roundTripMillis(first, second);
+    }
 
     /** Uses up a member's free capacity with a workload that the federation does not manage. */
-    void exhaustCapacity(ClusterName member);
+    void exhaustCapacity(ClusterName member) {
+        NoisyNeighbour.deployTo(fleet.member(member));
+    }
 
     /** Deletes the workload that {@link #exhaustCapacity} created. */
-    void releaseCapacity(ClusterName member);
+    void releaseCapacity(ClusterName member) {
+        NoisyNeighbour.removeFrom(fleet.member(member));
+    }
 
     /** Resolves a name as a client outside all members. Returns the addresses in answer order. */
-    List<String> resolve(String name);
+    List<String> resolve(String name) {
+        return addresses(query(name, Type.A, Optional.empty()));
+    }
 
     /** Resolves a name as a client inside a member. Returns the addresses in answer order. */
-    List<String> resolve(String name, ClusterName client);
+    List<String> resolve(String name, ClusterName client) {
+        return addresses(query(name, Type.A, Optional.of(client)));
+    }
 
     /**
      * Returns the DNS server's explanation of its answer to a client inside a member, with one line
      * per candidate.
      */
-    String explainAnswer(String name, ClusterName client);
+    String explainAnswer(String name, ClusterName client) {
+        return query("_why." + name, Type.TXT, Optional.of(client)).stream()
+                .filter(TXTRecord.class::isInstance)
+                .map(text -> String.join("", ((TXTRecord) text).getStrings()))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static List<String> addresses(List<Record> answer) {
+        return answer.stream()
+                .filter(ARecord.class::isInstance)
+                .map(record -> ((ARecord) record).getAddress().getHostAddress())
+                .toList();
+    }
+
+    private List<Record> query(String name, int type, Optional<ClusterName> client) {
+        try {
+            SimpleResolver resolver = new SimpleResolver(dnsAddress);
+            resolver.setTimeout(QUERY_TIMEOUT);
+            if (client.isPresent()) {
+                String source = fleet.member(client.get()).address();
+                resolver.setLocalAddress(InetAddress.getByName(source));
+            }
+            Record question = Record.newRecord(Name.fromString(name, Name.root), type, DClass.IN);
+            return resolver.send(Message.newQuery(question)).getSection(Section.ANSWER);
+        } catch (TextParseException e) {
+            throw new IllegalArgumentException(name + " is not a valid domain name", e);
+        } catch (IOException e) {
+            throw new UncheckedIOException("no response from the DNS server at " + dnsAddress, e);
+        }
+    }
 
     /** Returns the member whose address range contains the address. */
-    Optional<ClusterName> memberOf(String address);
+    Optional<ClusterName> memberOf(String address) {
+        return fleet.members().stream()
+                .map(SimulatedCluster::name)
+                .filter(member -> ownsAddress(member, address))
+                .findFirst();
+    }
 
     /** Returns true if the member's address range contains the address. */
-    boolean ownsAddress(ClusterName member, String address);
+    boolean ownsAddress(ClusterName member, String address) {
+        String range = fleet.member(member).addressRange();
+        return address.startsWith(range.substring(0, range.lastIndexOf('.') + 1));
+    }
 
     /**
      * Reads the database's journal from a member's disk. A missing file yields an empty journal.
      */
-    JournalCheck journal(ClusterName member);
+    JournalCheck journal(ClusterName member) {
+        Path file =
+                fleet.member(member)
+                        .claimDirectory(DemoFederationClient.SHOP, DATABASE_CLAIM)
+                        .resolve("journal.log");
+        if (!Files.exists(file)) {
+            return JournalCheck.of(List.of());
+        }
+        try {
+            String text = Files.readString(file);
+            // Ignore a partially written last line.
+            return JournalCheck.of(text.substring(0, text.lastIndexOf('\n') + 1).lines().toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the journal of " + member, e);
+        }
+    }
 
     /** Returns the number of volume writes that fencing has rejected in a member. */
-    long deniedWrites(ClusterName member);
+    long deniedWrites(ClusterName member) {
+        return fleet.member(member).deniedWrites();
+    }
 }

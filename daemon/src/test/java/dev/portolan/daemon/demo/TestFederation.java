@@ -77,8 +77,7 @@ public final class TestFederation implements AutoCloseable {
     private TestFederation(SimulatedFleetSpec plan, int controlNodes) throws Exception {
         try {
             files = lifecycle.add("files", DemoFiles.create());
-            Vertx vertx = Vertx.vertx();
-            lifecycle.add("vertx", () -> close(vertx));
+            Vertx vertx = lifecycle.addVertx();
             fleet =
                     lifecycle.add(
                             "fleet",
@@ -313,7 +312,4 @@ public final class TestFederation implements AutoCloseable {
                 new Kubeconfig.Token(token));
     }
 
-    private static void close(Vertx vertx) throws Exception {
-        vertx.close().toCompletionStage().toCompletableFuture().get(5, TimeUnit.SECONDS);
     }
-}
