@@ -1,5 +1,7 @@
 package dev.portolan.daemon;
 
+import java.nio.file.NoSuchFileException;
+
 import dev.portolan.api.security.CertificateAuthorityException;
 import dev.portolan.control.backup.BackupException;
 import dev.portolan.control.encryption.EncryptionException;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.ScopeType;
 
+import java.nio.file.AccessDeniedException;
 import java.util.List;
 
 /**
@@ -124,7 +127,12 @@ public final class Portolan {
                 command.getErr().println("error: " + exception.getMessage());
                 return 1;
             }
-            throw exception;
+            if (exception instanceof NoSuchFileException || exception instanceof AccessDeniedException) {
+String reason = exception instanceof NoSuchFileException ? "no such file or directory" : "permission denied";
+command.getErr().println("error: " + exception.getMessage() + ": " + reason);
+return 1;
+}
+throw exception;
         });
         return commandLine;
     }

@@ -45,10 +45,6 @@ public final class ConfigCommand {
         @Override
         public Integer call() throws IOException {
             PrintWriter out = spec.commandLine().getOut();
-            if (!Files.isReadable(file)) {
-                spec.commandLine().getErr().println(file + ": cannot be read");
-                return 1;
-            }
             ConfigSources sources =
                     new ConfigSources(
                             file.toString(), Files.readString(file), System.getenv(), overrides);

@@ -76,7 +76,7 @@ public final class DnsCommand implements Callable<Integer> {
             description =
                     "The member cluster nearest to this resolver. Answers for clients outside all"
                             + " members are ordered by latency from it.")
-    private String nearestMember = "";
+    private Optional<ClusterName> nearestMember = Optional.empty();
 
     @Option(names = "--cookies", description = "Issues and validates DNS cookies (RFC 7873).")
     private boolean cookies;
@@ -166,9 +166,7 @@ public final class DnsCommand implements Callable<Integer> {
                     new DnsOptions(
                             DnsOptions.DEFAULT.dnsPort(),
                             "",
-                            Optional.of(nearestMember)
-                                    .filter(name -> !name.isEmpty())
-                                    .map(ClusterName::new),
+                            nearestMember,
                             UdpSettings.of(cookies, cookieSecretFile, repliesPerSecond),
                             new SlowStart(Duration.ofSeconds(slowStartSeconds))),
                     readCorefile(corefile),

@@ -45,9 +45,6 @@ public final class PlaceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!Files.isReadable(file)) {
-            throw new ClientException(file + " cannot be read");
-        }
         PlaceRequest request =
                 PlaceRequest.newBuilder()
                         .setManifest(Files.readString(file))

@@ -75,21 +75,14 @@ public final class WhatIfCommand {
     int add(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
             throws IOException, InterruptedException {
         return simulate(
-                List.of(Supposition.newBuilder().setAddedCluster(readManifest(file)).build()));
+                List.of(Supposition.newBuilder().setAddedCluster(Files.readString(file)).build()));
     }
 
     @Command(description = "Simulates applying a workload, a policy or a quota.")
     int apply(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
             throws IOException, InterruptedException {
         return simulate(
-                List.of(Supposition.newBuilder().setAppliedManifest(readManifest(file)).build()));
-    }
-
-    private static String readManifest(Path file) throws IOException {
-        if (!Files.isReadable(file)) {
-            throw new ClientException(file + " cannot be read");
-        }
-        return Files.readString(file);
+                List.of(Supposition.newBuilder().setAppliedManifest(Files.readString(file)).build()));
     }
 
     @Command(description = "Simulates scaling a workload.")

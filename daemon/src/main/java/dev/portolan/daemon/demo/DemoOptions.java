@@ -1,5 +1,7 @@
 package dev.portolan.daemon.demo;
 
+import dev.portolan.daemon.client.ClientException;
+
 import java.nio.file.Path;
 
 /**
@@ -12,7 +14,7 @@ import java.nio.file.Path;
 public record DemoOptions(int nodes, boolean story, Path manifests) {
     public DemoOptions {
         if (nodes != 1 && nodes != 3) {
-            throw new IllegalArgumentException("--nodes must be 1 or 3, not " + nodes);
+            throw new ClientException("--nodes must be 1 or 3, not " + nodes);
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.portolan.daemon.demo;
 
+import java.util.Locale;
+
 import dev.portolan.model.cluster.ClusterName;
 
 import java.time.Duration;
@@ -113,7 +115,7 @@ final class DnsOrderingStory {
                         });
         double seconds = Duration.between(changedAt, clock.instant()).toMillis() / 1000.0;
         checks.check(
-                matched, "%s after %.1f s: %s".formatted(description, seconds, resolveMembers()));
+                matched, String.format(Locale.ROOT, "%s after %.1f s: %s", description, seconds, resolveMembers()));
     }
 
     /** Resolves the service and returns the member of each address, in answer order. */

@@ -1,5 +1,7 @@
 package dev.portolan.daemon.demo;
 
+import java.util.Locale;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -349,8 +351,7 @@ final class OutageStory {
     }
 
     private String elapsedSince(Instant event) {
-        return " after %.1f s"
-                .formatted(Duration.between(event, clock.instant()).toMillis() / 1000.0);
+        return String.format(Locale.ROOT, " after %.1f s", Duration.between(event, clock.instant()).toMillis() / 1000.0);
     }
 
     private static String describeProblems(List<?> problems) {
