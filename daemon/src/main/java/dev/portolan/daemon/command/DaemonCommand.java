@@ -67,7 +67,8 @@ public final class DaemonCommand implements Callable<Integer> {
                             current.adminToken()
                                     .ifPresent(token -> writeKubeconfig(config, node, token));
                         }));
-        shutdown.await();
+        node.awaitLeaderLoops();
+shutdown.await();
         return 0;
     }
 

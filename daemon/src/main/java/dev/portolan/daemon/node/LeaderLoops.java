@@ -97,7 +97,7 @@ final class LeaderLoops implements AutoCloseable {
     }
 
     /**
-     * Blocks until all loops have started.
+     * Blocks until all loops have started or are closed. Rethrows the failure of a loop to start.
      *
      * @throws StoreException if no leader was reached in time
      */
@@ -166,14 +166,15 @@ final class LeaderLoops implements AutoCloseable {
                             environment.clock()));
             started.complete(null);
         } catch (RuntimeException | InterruptedException e) {
-            if (retryForever && !closed) {
-                LOG.error("event=loops-not-begun node={}", control.options().nodeId(), e);
-            }
-            started.completeExceptionally(e);
-        }
-    }
+            if (closed) {
+started.complete(null);
+} else {
+started.completeExceptionally(e);
+}
+}
+}
 
-    /**
+/**
      * Waits for a leader, creates the system namespaces and default roles, and returns the
      * federation's UID.
      */

@@ -70,9 +70,6 @@ import java.util.random.RandomGenerator;
 public final class PortolanNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortolanNode.class);
 
-    /** The name of the control cluster, which also appears in the nodes' certificates. */
-    private static final String CONTROL_CLUSTER_NAME = "portolan";
-
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
 
     /** The time for an operator to add a joining node, and for that node to receive the state. */
@@ -84,6 +81,7 @@ public final class PortolanNode implements AutoCloseable {
     private final ApiServer api;
     private final GrpcApiServer grpc;
     private final DnsServer dns;
+private final LeaderLoops loops;
 
     private PortolanNode(
             ComponentLifecycle lifecycle,
@@ -91,13 +89,14 @@ public final class PortolanNode implements AutoCloseable {
             ControlNode control,
             ApiServer api,
             GrpcApiServer grpc,
-            DnsServer dns) {
+            DnsServer dns, LeaderLoops loops) {
         this.lifecycle = lifecycle;
         this.authority = authority;
         this.control = control;
         this.api = api;
         this.grpc = grpc;
         this.dns = dns;
+this.loops = loops;
     }
 
     /** The intervals and timeouts of the member and volume replication loops. */
@@ -156,7 +155,7 @@ public final class PortolanNode implements AutoCloseable {
                 CertificateAuthority.loadOrCreate(config.api().pki(), "portolan", clock);
         ControlNode control =
                 lifecycle.add(
-                        "control", ControlNode.start(controlOptions(config, authority, clock)));
+                        "control", ControlNode.start(ControlWiring.options(config, authority, clock)));
         boolean hasStoredState = control.awaitLocalRecovery(READY_TIMEOUT);
         control.requireSecretKeys();
         ResourceStore store = control.store();
@@ -251,8 +250,13 @@ public final class PortolanNode implements AutoCloseable {
         if (!hasStoredState) {
             loops.awaitStarted();
         }
-        return new PortolanNode(lifecycle, authority, control, api, grpc, dns);
-    }
+        return new PortolanNode(lifecycle, authority, control, api, grpc, dns, loops);
+}
+
+/** Blocks until the leader's loops have started, which needs a quorum, or until the node is closed. If this throws, close the node: it could otherwise lead without its loops. */
+public void awaitLeaderLoops() {
+loops.awaitStarted();
+}
 
     public ControlNode control() {
         return control;
@@ -293,48 +297,6 @@ public final class PortolanNode implements AutoCloseable {
                         + " NAME=HOST:PORT\"",
                 control.options().nodeId());
         return JOIN_TIMEOUT;
-    }
-
-    private static ControlOptions controlOptions(
-            PortolanConfig config, CertificateAuthority authority, InstantSource clock) {
-        PortolanConfig.Control control = config.control();
-        ControlNodeLayout layout = ControlNodeLayout.of(config);
-        ControlOptions options =
-                ControlOptions.of(
-                                CONTROL_CLUSTER_NAME,
-                                layout.self(),
-                                layout.peers(),
-                                layout.directory(),
-                                clock)
-                        .withJoin(control.join())
-                        .withKeyFile(EncryptionKeyFile.path(config))
-                        .withLimits(limits(control))
-                        .withCredentials(
-                                control.tls()
-                                        .map(tls ->
-                                                NodeCredentials.fromFiles(
-                                                        tls.certificate(),
-                                                        tls.key(),
-                                                        tls.authority()))
-                                        .orElseGet(() ->
-                                                new RenewingNodeCredentials(
-                                                        authority,
-                                                        new PeerIdentity(
-                                                                CONTROL_CLUSTER_NAME,
-                                                                layout.self()),
-                                                        clock)));
-        // A single node has no peers to wait for, so the configured election timeout does not
-        // apply.
-        return layout.peers().size() == 1
-                ? options
-                : options.withElectionTimeout(control.electionTimeout(), control.heartbeat());
-    }
-
-    private static RetentionLimits limits(PortolanConfig.Control control) {
-        return RetentionLimits.INITIAL
-                .withHistoryChanges(control.history())
-                .withHistoryBytes((long) control.historyMegabytes() << 20)
-                .withRequests(control.requestsPerClient(), RetentionLimits.INITIAL.clients());
     }
 
     private static PlanCommitter instrumentedCommitter(
