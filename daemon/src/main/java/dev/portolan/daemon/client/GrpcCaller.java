@@ -47,7 +47,7 @@ public final class GrpcCaller implements AutoCloseable {
 
     /** A consumer of the messages of a server stream. */
     public interface MessageHandler<A> {
-        void handle(A message) throws IOException;
+        void handle(A message) throws IOException, InterruptedException;
     }
 
     /**

@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.fabric8.kubernetes.client.informers.cache.ReducedStateItemStore;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -147,6 +148,7 @@ final class ClusterInformers implements AutoCloseable {
     public void close() {
         closed = true;
         startupThread.interrupt();
+Uninterruptibles.joinUninterruptibly(startupThread); // it may still add an informer
         informers.forEach(SharedIndexInformer::stop);
         client.close();
     }

@@ -46,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 public final class RemoteCatalogSource implements CatalogListWatcher, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteCatalogSource.class);
     private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(20);
+private static final int MAX_QUEUED_RESPONSES = 16;
     private static final FollowRequest REQUEST =
             FollowRequest.newBuilder()
                     .addAllTypes(
@@ -83,27 +84,32 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
     private final class FollowStream implements AutoCloseable {
         /** The responses not yet consumed. An empty element marks the end of the stream. */
         private final BlockingQueue<Optional<FollowResponse>> responses =
-                new LinkedBlockingQueue<>();
+                new LinkedBlockingQueue<>(MAX_QUEUED_RESPONSES);
 
         private final Thread thread = Thread.ofVirtual().name("dns-follow").start(this::run);
         private volatile String endReason =
                 "the stream from the control cluster ended or timed out";
 
         private void run() {
-            try {
-                awaitCaller().stream(
-                        ReplicaServiceGrpcClient.Follow,
-                        REQUEST,
-                        response -> responses.add(Optional.of(response)));
-            } catch (ClientException | IOException e) {
-                endReason = String.valueOf(e.getMessage());
-            } catch (InterruptedException e) {
-                endReason = "closed";
-            }
-            responses.add(Optional.empty());
-        }
+try {
+receive();
+responses.put(Optional.empty());
+} catch (InterruptedException e) {
+endReason = "closed";
+// If the queue is full, the reader times out after it has emptied the queue.
+responses.offer(Optional.empty());
+}
+}
 
-        /**
+private void receive() throws InterruptedException {
+try {
+awaitCaller().stream(ReplicaServiceGrpcClient.Follow, REQUEST, response -> responses.put(Optional.of(response)));
+} catch (ClientException | IOException e) {
+endReason = String.valueOf(e.getMessage());
+}
+}
+
+/**
          * Returns the next response.
          *
          * @throws StoreException if the stream has ended or no response arrives in time
