@@ -65,7 +65,7 @@ final class SettingsReference {
             Class<?> type = component.getGenericType() instanceof ParameterizedType generic ? (Class<?>) generic.getActualTypeArguments()[0] : component.getType();
             boolean isList = component.getType() == List.class || component.getType() == Map.class;
             boolean isPlain = !isList && component.getType() != Optional.class;
-            boolean isSection = type.getPackage().equals(owner.getPackage());
+            boolean isSection = type.getPackageName().equals(owner.getPackageName());
             Object value = isPlain && defaults != null ? component.getAccessor().invoke(defaults) : null;
             if (!prefix.isEmpty()) {
                 String typeName = (isList ? "list of " : "") + (isSection ? "object" : typeName(key, type));
