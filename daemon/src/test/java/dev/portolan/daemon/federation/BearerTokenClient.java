@@ -1,5 +1,7 @@
 package dev.portolan.daemon.federation;
 
+import java.io.IOException;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.daemon.client.Kubeconfig;
@@ -60,4 +62,11 @@ record BearerTokenClient(HttpClient http, URI server) {
                 (headers.length == 0 ? request : request.headers(headers)).build(),
                 HttpResponse.BodyHandlers.ofString());
     }
+
+/** Sends a GET without a token, on a new HTTP/1.1 connection, and discards the response. */
+void getAnonymously(String path) throws IOException, InterruptedException {
+try (var anonymous = HttpClient.newBuilder().sslContext(http.sslContext()).version(HttpClient.Version.HTTP_1_1).build()) {
+anonymous.send(HttpRequest.newBuilder(server.resolve(path)).build(), HttpResponse.BodyHandlers.discarding());
+}
+}
 }

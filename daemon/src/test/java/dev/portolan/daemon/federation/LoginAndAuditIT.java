@@ -304,12 +304,7 @@ class LoginAndAuditIT {
         await().untilAsserted(() ->
                 assertThat(read(log))
                         .filteredOn(event -> event.text("requestURI").endsWith("/CreateBackup"))
-                        .extracting(event ->
-                                event.text("user", "username")
-                                        + ">"
-                                        + event.text("impersonatedUser", "username")
-                                        + " "
-                                        + event.text("responseStatus", "code"))
+                        .extracting(AuditEvents::callerAndStatus)
                         .containsExactlyInAnyOrder(
                                 "admin> 200",
                                 "> 401",
@@ -335,17 +330,9 @@ class LoginAndAuditIT {
                                     }))
                     .hasMessage("enough");
         }
-        try (var anonymous =
-                HttpClient.newBuilder()
-                        .sslContext(api.http().sslContext())
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .build()) {
-            anonymous.send(
-                    HttpRequest.newBuilder(api.server().resolve("/portolan/v1/agents/x")).build(),
-                    HttpResponse.BodyHandlers.discarding());
-        }
+        api.getAnonymously("/portolan/v1/agents/x");
 
-        await().untilAsserted(() ->
+await().untilAsserted(() ->
                 assertThat(read(log))
                         .filteredOn(
                                 event -> event.text("requestURI").matches(".*/(Follow|agents/x)"))

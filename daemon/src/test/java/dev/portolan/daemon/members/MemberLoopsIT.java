@@ -1,5 +1,9 @@
 package dev.portolan.daemon.members;
 
+import static dev.portolan.daemon.members.ShopManifests.configMap;
+import static dev.portolan.daemon.members.ShopManifests.deployment;
+import static dev.portolan.daemon.members.ShopManifests.service;
+import static dev.portolan.daemon.members.ShopManifests.slice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -371,47 +375,4 @@ class MemberLoopsIT {
                                 .formatted(replicas, replicas)));
     }
 
-    private static Document deployment(int replicas) {
-        return Document.parse(
-                """
-                {"apiVersion": "apps/v1", "kind": "Deployment",
-                 "metadata": {"namespace": "shop", "name": "web", "uid": "d1", "generation": 1,
-                              "creationTimestamp": "2026-01-01T00:00:00Z"},
-                 "spec": {"replicas": %d, "selector": {"matchLabels": {"app": "web"}},
-                          "template": {"metadata": {"labels": {"app": "web"}},
-                                       "spec": {"containers": [{"name": "main", "image": "nginx:1.27",
-                                           "resources": {"requests": {"cpu": "1000m"}}}]}}}}
-                """
-                        .formatted(replicas));
-    }
-
-    private static Document configMap() {
-        return Document.parse(
-                """
-                {"apiVersion": "v1", "kind": "ConfigMap",
-                 "metadata": {"namespace": "shop", "name": "settings"}, "data": {"colour": "blue"}}
-                """);
-    }
-
-    private static Document service() {
-        return Document.parse(
-                """
-                {"apiVersion": "v1", "kind": "Service",
-                 "metadata": {"namespace": "shop", "name": "web", "uid": "s1"},
-                 "spec": {"selector": {"app": "web"}, "ports": [{"port": 80}]}}
-                """);
-    }
-
-    private static Document slice(String address) {
-        return Document.parse(
-                """
-                {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice",
-                 "metadata": {"namespace": "shop", "name": "web-1", "uid": "es1",
-                              "labels": {"kubernetes.io/service-name": "web"}},
-                 "addressType": "IPv4",
-                 "endpoints": [{"addresses": ["%s"], "conditions": {"ready": true}}],
-                 "ports": [{"port": 80}]}
-                """
-                        .formatted(address));
-    }
 }
