@@ -34,11 +34,11 @@ public record PortolanConfig(
     public record Node(String name, Path dataDir) {}
 
     /**
- * The limits on what API clients may store in one namespace and in total.
- *
- * @param namespace the storage limit of each namespace
- * @param total the storage limit of the whole store; raise it together with the heap
- */
+     * The limits on what API clients may store in one namespace and in total.
+     *
+     * @param namespace the storage limit of each namespace
+     * @param total the storage limit of the whole store; raise it together with the heap
+     */
     public record Storage(StorageLimit namespace, StorageLimit total) {
         /** Limits for the default heap of 1 GiB. */
         public static final Storage DEFAULTS =
@@ -46,26 +46,32 @@ public record PortolanConfig(
     }
 
     /**
- * A number of objects, and their size in MiB.
- *
- * @param objects the maximum number of objects
- * @param megabytes the maximum size of all objects, in MiB
- */
+     * A number of objects, and their size in MiB.
+     *
+     * @param objects the maximum number of objects
+     * @param megabytes the maximum size of all objects, in MiB
+     */
     public record StorageLimit(int objects, int megabytes) {}
 
     /**
- * The control cluster's settings. The leader's {@code history}, {@code historyMegabytes} and {@code requestsPerClient} apply to all nodes.
- *
- * @param raft this node's address for Raft traffic
- * @param peers the 1, 3 or 5 initial nodes, this one included; empty for a single node. Later membership changes are recorded in the log
- * @param join whether a node without data waits to be added to a running cluster instead of bootstrapping one; {@code peers} then lists this node and some running ones
- * @param electionTimeout the time without a heartbeat after which a follower starts an election
- * @param heartbeat the interval between the leader's heartbeats; at most a third of the election timeout
- * @param history the number of past changes from which a watch can resume
- * @param historyMegabytes the approximate size limit of the watch history, in MiB
- * @param requestsPerClient the number of recent writes per node that are remembered to deduplicate retries
- * @param tls this node's credentials for mutual TLS; empty to use the certificate authority in {@code api.pki}
- */
+     * The control cluster's settings. The leader's {@code history}, {@code historyMegabytes} and
+     * {@code requestsPerClient} apply to all nodes.
+     *
+     * @param raft this node's address for Raft traffic
+     * @param peers the 1, 3 or 5 initial nodes, this one included; empty for a single node. Later
+     *     membership changes are recorded in the log
+     * @param join whether a node without data waits to be added to a running cluster instead of
+     *     bootstrapping one; {@code peers} then lists this node and some running ones
+     * @param electionTimeout the time without a heartbeat after which a follower starts an election
+     * @param heartbeat the interval between the leader's heartbeats; at most a third of the
+     *     election timeout
+     * @param history the number of past changes from which a watch can resume
+     * @param historyMegabytes the approximate size limit of the watch history, in MiB
+     * @param requestsPerClient the number of recent writes per node that are remembered to
+     *     deduplicate retries
+     * @param tls this node's credentials for mutual TLS; empty to use the certificate authority in
+     *     {@code api.pki}
+     */
     public record Control(
             HostPort raft,
             List<Peer> peers,
@@ -92,21 +98,22 @@ public record PortolanConfig(
     public record NodeTls(Path certificate, Path key, Path authority) {}
 
     /**
- * One node of the control cluster.
- *
- * @param name the peer's {@code node.name}
- * @param address the peer's address for Raft traffic
- */
+     * One node of the control cluster.
+     *
+     * @param name the peer's {@code node.name}
+     * @param address the peer's address for Raft traffic
+     */
     public record Peer(String name, HostPort address) {}
 
     /**
- * The Kubernetes API server's settings.
- *
- * @param listen the listen address of the Kubernetes API
- * @param pki the directory of the certificate authority, which all control nodes share
- * @param names additional subject alternative names for the serving certificate
- * @param tokens the accepted static bearer tokens; if empty, the node creates {@code admin.token} in its data directory
- */
+     * The Kubernetes API server's settings.
+     *
+     * @param listen the listen address of the Kubernetes API
+     * @param pki the directory of the certificate authority, which all control nodes share
+     * @param names additional subject alternative names for the serving certificate
+     * @param tokens the accepted static bearer tokens; if empty, the node creates {@code
+     *     admin.token} in its data directory
+     */
     public record Api(HostPort listen, Path pki, List<String> names, List<Token> tokens) {
         public Api {
             names = List.copyOf(names);
@@ -115,12 +122,12 @@ public record PortolanConfig(
     }
 
     /**
- * A static bearer token. It is read from a file, so that the settings contain no secret.
- *
- * @param tokenFile the file that contains the token
- * @param user the user that the token authenticates
- * @param groups the user's groups
- */
+     * A static bearer token. It is read from a file, so that the settings contain no secret.
+     *
+     * @param tokenFile the file that contains the token
+     * @param user the user that the token authenticates
+     * @param groups the user's groups
+     */
     public record Token(Path tokenFile, String user, List<String> groups) {
         public Token {
             groups = List.copyOf(groups);
@@ -128,36 +135,39 @@ public record PortolanConfig(
     }
 
     /**
- * The share of this node that each user outside {@code system:masters} gets.
- *
- * @param cpuPercent the limit on a user's average CPU use, as a percentage of all cores
- * @param cpuBurst the CPU time that a user can save up
- * @param watches the maximum number of concurrent watches of a user
- */
+     * The share of this node that each user outside {@code system:masters} gets.
+     *
+     * @param cpuPercent the limit on a user's average CPU use, as a percentage of all cores
+     * @param cpuBurst the CPU time that a user can save up
+     * @param watches the maximum number of concurrent watches of a user
+     */
     public record Fairness(int cpuPercent, Duration cpuBurst, int watches) {
         public static final Fairness DEFAULT = new Fairness(5, Duration.ofSeconds(10), 500);
     }
 
     /**
- * The gRPC placement API's settings.
- *
- * @param listen the listen address of the gRPC API
- */
+     * The gRPC placement API's settings.
+     *
+     * @param listen the listen address of the gRPC API
+     */
     public record Grpc(HostPort listen) {}
 
     /**
- * The DNS server's settings.
- *
- * @param corefile the Corefile; empty for the built-in one, which serves {@code clusterset.local}
- * @param near the member cluster closest to this node; its latencies order the responses to clients outside all members
- * @param listen the listen address of the built-in Corefile
- * @param health the address of {@code /health} in the built-in Corefile
- * @param ready the address of {@code /ready} in the built-in Corefile
- * @param metrics the address of {@code /metrics} in the built-in Corefile
- * @param udp the defences against UDP queries with a spoofed source address
- * @param slowStart the time over which a new or recovered member ramps up to its full share of responses; zero disables the ramp
- * @param globalZones the zones in which the built-in Corefile serves GlobalNames
- */
+     * The DNS server's settings.
+     *
+     * @param corefile the Corefile; empty for the built-in one, which serves {@code
+     *     clusterset.local}
+     * @param near the member cluster closest to this node; its latencies order the responses to
+     *     clients outside all members
+     * @param listen the listen address of the built-in Corefile
+     * @param health the address of {@code /health} in the built-in Corefile
+     * @param ready the address of {@code /ready} in the built-in Corefile
+     * @param metrics the address of {@code /metrics} in the built-in Corefile
+     * @param udp the defences against UDP queries with a spoofed source address
+     * @param slowStart the time over which a new or recovered member ramps up to its full share of
+     *     responses; zero disables the ramp
+     * @param globalZones the zones in which the built-in Corefile serves GlobalNames
+     */
     public record Dns(
             Optional<Path> corefile,
             Optional<String> near,

@@ -9,7 +9,8 @@ import java.util.Optional;
 /**
  * The settings for encryption at rest, TLS, OIDC and audit logging (see docs/guides/security.md).
  *
- * @param keyFile the Tink keyset that encrypts Secrets; empty for {@code secrets.keyset} in {@code api.pki}
+ * @param keyFile the Tink keyset that encrypts Secrets; empty for {@code secrets.keyset} in {@code
+ *     api.pki}
  * @param tls an additional serving certificate for the Kubernetes and gRPC APIs
  * @param oidc the issuer whose ID tokens are accepted
  * @param audit the audit log; empty to write none
@@ -21,26 +22,28 @@ public record SecurityConfig(
                     Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /**
- * The PEM files of a certificate that is served to clients that ask for one of its DNS names.
- *
- * @param certificate the certificate chain in PEM; required
- * @param key the private key in PEM; required
- */
+     * The PEM files of a certificate that is served to clients that ask for one of its DNS names.
+     *
+     * @param certificate the certificate chain in PEM; required
+     * @param key the private key in PEM; required
+     */
     public record ApiTls(Path certificate, Path key) {}
 
     /**
- * The counterparts of kube-apiserver's {@code --oidc-*} flags, with the prefixes' defaults resolved.
- *
- * @param issuerUrl the issuer's HTTPS URL, exactly as in the {@code iss} claim; required
- * @param clientId the audience that a token must name; required
- * @param caFile the CA certificates that verify the issuer; empty for the system's
- * @param usernameClaim the claim that holds the user name; {@code sub} by default
- * @param usernamePrefix the prefix of user names; by default {@code ISSUER#}, or none for the claim {@code email}. The setting {@code -} means none
- * @param groupsClaim the claim that holds the user's groups; empty for no groups
- * @param groupsPrefix the prefix of group names
- * @param requiredClaims the claims that a token must have, each set as {@code CLAIM=VALUE}
- * @param signingAlgorithms the accepted signature algorithms; {@code RS256} by default
- */
+     * The counterparts of kube-apiserver's {@code --oidc-*} flags, with the prefixes' defaults
+     * resolved.
+     *
+     * @param issuerUrl the issuer's HTTPS URL, exactly as in the {@code iss} claim; required
+     * @param clientId the audience that a token must name; required
+     * @param caFile the CA certificates that verify the issuer; empty for the system's
+     * @param usernameClaim the claim that holds the user name; {@code sub} by default
+     * @param usernamePrefix the prefix of user names; by default {@code ISSUER#}, or none for the
+     *     claim {@code email}. The setting {@code -} means none
+     * @param groupsClaim the claim that holds the user's groups; empty for no groups
+     * @param groupsPrefix the prefix of group names
+     * @param requiredClaims the claims that a token must have, each set as {@code CLAIM=VALUE}
+     * @param signingAlgorithms the accepted signature algorithms; {@code RS256} by default
+     */
     public record Oidc(
             URI issuerUrl,
             String clientId,
@@ -58,12 +61,12 @@ public record SecurityConfig(
     }
 
     /**
- * The audit log.
- *
- * @param path the log file; required
- * @param policyFile an {@code audit.k8s.io/v1} Policy; empty for the built-in one
- * @param maxMegabytes the size at which the file is rotated; 100 by default
- * @param maxBackups the number of rotated files that are kept; 10 by default
- */
+     * The audit log.
+     *
+     * @param path the log file; required
+     * @param policyFile an {@code audit.k8s.io/v1} Policy; empty for the built-in one
+     * @param maxMegabytes the size at which the file is rotated; 100 by default
+     * @param maxBackups the number of rotated files that are kept; 10 by default
+     */
     public record Audit(Path path, Optional<Path> policyFile, int maxMegabytes, int maxBackups) {}
 }

@@ -1,7 +1,5 @@
 package dev.portolan.daemon;
 
-import java.nio.file.NoSuchFileException;
-
 import dev.portolan.api.security.CertificateAuthorityException;
 import dev.portolan.control.backup.BackupException;
 import dev.portolan.control.encryption.EncryptionException;
@@ -35,6 +33,7 @@ import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.ScopeType;
 
 import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 
 /**
@@ -127,12 +126,16 @@ public final class Portolan {
                 command.getErr().println("error: " + exception.getMessage());
                 return 1;
             }
-            if (exception instanceof NoSuchFileException || exception instanceof AccessDeniedException) {
-String reason = exception instanceof NoSuchFileException ? "no such file or directory" : "permission denied";
-command.getErr().println("error: " + exception.getMessage() + ": " + reason);
-return 1;
-}
-throw exception;
+            if (exception instanceof NoSuchFileException
+                    || exception instanceof AccessDeniedException) {
+                String reason =
+                        exception instanceof NoSuchFileException
+                                ? "no such file or directory"
+                                : "permission denied";
+                command.getErr().println("error: " + exception.getMessage() + ": " + reason);
+                return 1;
+            }
+            throw exception;
         });
         return commandLine;
     }

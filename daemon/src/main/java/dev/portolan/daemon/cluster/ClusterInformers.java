@@ -1,5 +1,7 @@
 package dev.portolan.daemon.cluster;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import dev.portolan.dns.kubernetes.IndexedObjectParser;
 import dev.portolan.dns.kubernetes.KubernetesSource.Listener;
 import dev.portolan.dns.kubernetes.KubernetesSource.RateLimits;
@@ -18,7 +20,6 @@ import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.fabric8.kubernetes.client.informers.cache.ReducedStateItemStore;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -148,7 +149,7 @@ final class ClusterInformers implements AutoCloseable {
     public void close() {
         closed = true;
         startupThread.interrupt();
-Uninterruptibles.joinUninterruptibly(startupThread); // it may still add an informer
+        Uninterruptibles.joinUninterruptibly(startupThread); // it may still add an informer
         informers.forEach(SharedIndexInformer::stop);
         client.close();
     }

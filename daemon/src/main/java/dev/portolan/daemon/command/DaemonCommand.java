@@ -68,7 +68,7 @@ public final class DaemonCommand implements Callable<Integer> {
                                     .ifPresent(token -> writeKubeconfig(config, node, token));
                         }));
         node.awaitLeaderLoops();
-shutdown.await();
+        shutdown.await();
         return 0;
     }
 

@@ -194,26 +194,27 @@ public final class DnsCommand implements Callable<Integer> {
             throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         List<CorefileProblem> problems;
-try {
-Corefile parsed = readCorefile(file);
-problems = DnsServer.check(parsed, DnsOptions.DEFAULT);
-if (problems.isEmpty()) {
-for (var block : parsed.blocks()) {
-String zones = String.join(" ", block.keys().stream().map(key -> key.text()).toList());
-String plugins = String.join(" ", block.directives().keySet());
-out.println(zones + ": " + (plugins.isEmpty() ? "nothing" : plugins));
-}
-out.flush();
-return 0;
-}
-} catch (CorefileException e) {
-problems = e.problems();
-}
-spec.commandLine().getErr().println(describe(problems));
-return 1;
-}
+        try {
+            Corefile parsed = readCorefile(file);
+            problems = DnsServer.check(parsed, DnsOptions.DEFAULT);
+            if (problems.isEmpty()) {
+                for (var block : parsed.blocks()) {
+                    String zones =
+                            String.join(" ", block.keys().stream().map(key -> key.text()).toList());
+                    String plugins = String.join(" ", block.directives().keySet());
+                    out.println(zones + ": " + (plugins.isEmpty() ? "nothing" : plugins));
+                }
+                out.flush();
+                return 0;
+            }
+        } catch (CorefileException e) {
+            problems = e.problems();
+        }
+        spec.commandLine().getErr().println(describe(problems));
+        return 1;
+    }
 
-private static Corefile readCorefile(Path file) throws IOException {
+    private static Corefile readCorefile(Path file) throws IOException {
         if (!Files.isReadable(file)) {
             throw new ClientException(file + " cannot be read");
         }

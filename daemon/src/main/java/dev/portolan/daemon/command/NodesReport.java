@@ -1,7 +1,5 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.model.net.HostPort;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.grpc.v1.ControlNode;
@@ -9,6 +7,7 @@ import dev.portolan.api.grpc.v1.ControlNode.Role;
 import dev.portolan.api.grpc.v1.ListNodesResponse;
 import dev.portolan.api.grpc.v1.NodeProgress;
 import dev.portolan.daemon.report.ExplainReport;
+import dev.portolan.model.net.HostPort;
 import dev.portolan.model.resource.Json;
 
 import java.util.ArrayList;
@@ -110,7 +109,7 @@ final class NodesReport {
 
     private static String address(ControlNode node) {
         return new HostPort(node.getHost(), node.getPort()).toString();
-}
+    }
 
     private static String role(ControlNode node) {
         return switch (node.getRole()) {

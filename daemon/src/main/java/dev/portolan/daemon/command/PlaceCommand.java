@@ -2,7 +2,6 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementDecision;
-import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
 import dev.portolan.daemon.report.DecisionDetails;

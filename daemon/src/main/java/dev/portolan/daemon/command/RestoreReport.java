@@ -6,7 +6,6 @@ import dev.portolan.control.backup.BackupMetadata;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.report.ExplainReport;
-import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.resource.Json;
 
 import java.util.List;
@@ -25,7 +24,9 @@ final class RestoreReport {
                                 List.of("backup", metadata.takenAt().toString()),
                                 List.of(
                                         "node",
-                                        layout.self() + " at " + layout.ownAddress().hostAndPort())))
+                                        layout.self()
+                                                + " at "
+                                                + layout.ownAddress().hostAndPort())))
                 + """
 
                 Next:
@@ -50,5 +51,4 @@ final class RestoreReport {
                 .put("revision", state.revision().value())
                 .put("objects", state.size());
     }
-
-    }
+}

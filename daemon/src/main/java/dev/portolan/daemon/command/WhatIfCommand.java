@@ -82,7 +82,10 @@ public final class WhatIfCommand {
     int apply(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
             throws IOException, InterruptedException {
         return simulate(
-                List.of(Supposition.newBuilder().setAppliedManifest(Files.readString(file)).build()));
+                List.of(
+                        Supposition.newBuilder()
+                                .setAppliedManifest(Files.readString(file))
+                                .build()));
     }
 
     @Command(description = "Simulates scaling a workload.")

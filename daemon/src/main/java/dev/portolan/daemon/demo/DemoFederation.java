@@ -32,7 +32,6 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
@@ -110,7 +109,7 @@ public final class DemoFederation implements AutoCloseable {
         this.lifecycle = lifecycle;
         this.files = lifecycle.add("files", files);
         this.vertx = lifecycle.addVertx();
-narrator.printStep("starting " + plan.members().size() + " member clusters");
+        narrator.printStep("starting " + plan.members().size() + " member clusters");
         this.fleet =
                 lifecycle.add(
                         "fleet", SimulatedFleet.start(plan, files.members(), vertx, clock, random));

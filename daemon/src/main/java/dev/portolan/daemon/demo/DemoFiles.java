@@ -1,16 +1,12 @@
 package dev.portolan.daemon.demo;
 
-import org.jspecify.annotations.Nullable;
-
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 
 /** The layout of the demo's temporary directory. Closing it deletes the directory recursively. */
 record DemoFiles(Path root) implements AutoCloseable {
@@ -54,5 +50,5 @@ record DemoFiles(Path root) implements AutoCloseable {
     @Override
     public void close() throws IOException {
         MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
-}
+    }
 }

@@ -144,8 +144,9 @@ public final class DemoRunner {
                                 demo.fleet().members().getLast().name(),
                                 dnsPort));
         narrator.printHeading("Type a command here to inject a fault");
-narrator.printDetail(FaultConsole.USAGE);
-narrator.printStep("ready; logging to "
+        narrator.printDetail(FaultConsole.USAGE);
+        narrator.printStep(
+                "ready; logging to "
                         + demo.files().log()
                         + "; Ctrl-C ends the demo and deletes its files");
     }

@@ -1,13 +1,12 @@
 package dev.portolan.daemon.demo;
 
-import java.util.Locale;
-
 import dev.portolan.model.cluster.ClusterName;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
@@ -115,7 +114,13 @@ final class DnsOrderingStory {
                         });
         double seconds = Duration.between(changedAt, clock.instant()).toMillis() / 1000.0;
         checks.check(
-                matched, String.format(Locale.ROOT, "%s after %.1f s: %s", description, seconds, resolveMembers()));
+                matched,
+                String.format(
+                        Locale.ROOT,
+                        "%s after %.1f s: %s",
+                        description,
+                        seconds,
+                        resolveMembers()));
     }
 
     /** Resolves the service and returns the member of each address, in answer order. */

@@ -7,7 +7,6 @@ import dev.portolan.simulator.SimulatedFleet;
 import dev.portolan.simulator.network.PartitionMode;
 
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * The interpreter of the commands that a user types into the running demo to inject faults into
@@ -71,9 +70,6 @@ final class FaultConsole {
 
     private String usage() {
         List<String> names = fleet.members().stream().map(member -> member.name().value()).toList();
-        return "available commands:\n"
-                + USAGE
-                + "members: "
-                + String.join(", ", names);
+        return "available commands:\n" + USAGE + "members: " + String.join(", ", names);
     }
 }

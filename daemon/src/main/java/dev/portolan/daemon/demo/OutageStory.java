@@ -1,7 +1,5 @@
 package dev.portolan.daemon.demo;
 
-import java.util.Locale;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -15,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -351,7 +350,10 @@ final class OutageStory {
     }
 
     private String elapsedSince(Instant event) {
-        return String.format(Locale.ROOT, " after %.1f s", Duration.between(event, clock.instant()).toMillis() / 1000.0);
+        return String.format(
+                Locale.ROOT,
+                " after %.1f s",
+                Duration.between(event, clock.instant()).toMillis() / 1000.0);
     }
 
     private static String describeProblems(List<?> problems) {

@@ -1,19 +1,20 @@
 package dev.portolan.daemon.node;
 
-import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.api.security.CertificateAuthority;
-import java.time.InstantSource;
-import dev.portolan.control.ControlOptions;
 import dev.portolan.config.PortolanConfig;
+import dev.portolan.control.ControlOptions;
 import dev.portolan.control.peer.NodeCredentials;
 import dev.portolan.control.peer.PeerIdentity;
+import dev.portolan.control.state.RetentionLimits;
+
+import java.time.InstantSource;
 
 /** Translates the daemon's settings into the options of its replicated store. */
 final class ControlWiring {
-/** The name of the control cluster, which also appears in the nodes' certificates. */
-private static final String CONTROL_CLUSTER_NAME = "portolan";
+    /** The name of the control cluster, which also appears in the nodes' certificates. */
+    private static final String CONTROL_CLUSTER_NAME = "portolan";
 
-private ControlWiring() {}
+    private ControlWiring() {}
 
     static ControlOptions options(
             PortolanConfig config, CertificateAuthority authority, InstantSource clock) {
@@ -56,5 +57,4 @@ private ControlWiring() {}
                 .withHistoryBytes((long) control.historyMegabytes() << 20)
                 .withRequests(control.requestsPerClient(), RetentionLimits.INITIAL.clients());
     }
-
 }

@@ -167,14 +167,14 @@ final class LeaderLoops implements AutoCloseable {
             started.complete(null);
         } catch (RuntimeException | InterruptedException e) {
             if (closed) {
-started.complete(null);
-} else {
-started.completeExceptionally(e);
-}
-}
-}
+                started.complete(null);
+            } else {
+                started.completeExceptionally(e);
+            }
+        }
+    }
 
-/**
+    /**
      * Waits for a leader, creates the system namespaces and default roles, and returns the
      * federation's UID.
      */

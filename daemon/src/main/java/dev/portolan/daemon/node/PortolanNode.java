@@ -17,11 +17,7 @@ import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.ControlNode;
-import dev.portolan.control.ControlOptions;
 import dev.portolan.control.QuotaStore;
-import dev.portolan.control.peer.NodeCredentials;
-import dev.portolan.control.peer.PeerIdentity;
-import dev.portolan.control.state.RetentionLimits;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.telemetry.PlacementMetrics;
 import dev.portolan.daemon.telemetry.PlacementTraces;
@@ -81,7 +77,7 @@ public final class PortolanNode implements AutoCloseable {
     private final ApiServer api;
     private final GrpcApiServer grpc;
     private final DnsServer dns;
-private final LeaderLoops loops;
+    private final LeaderLoops loops;
 
     private PortolanNode(
             ComponentLifecycle lifecycle,
@@ -89,14 +85,15 @@ private final LeaderLoops loops;
             ControlNode control,
             ApiServer api,
             GrpcApiServer grpc,
-            DnsServer dns, LeaderLoops loops) {
+            DnsServer dns,
+            LeaderLoops loops) {
         this.lifecycle = lifecycle;
         this.authority = authority;
         this.control = control;
         this.api = api;
         this.grpc = grpc;
         this.dns = dns;
-this.loops = loops;
+        this.loops = loops;
     }
 
     /** The intervals and timeouts of the member and volume replication loops. */
@@ -155,7 +152,8 @@ this.loops = loops;
                 CertificateAuthority.loadOrCreate(config.api().pki(), "portolan", clock);
         ControlNode control =
                 lifecycle.add(
-                        "control", ControlNode.start(ControlWiring.options(config, authority, clock)));
+                        "control",
+                        ControlNode.start(ControlWiring.options(config, authority, clock)));
         boolean hasStoredState = control.awaitLocalRecovery(READY_TIMEOUT);
         control.requireSecretKeys();
         ResourceStore store = control.store();
@@ -251,12 +249,15 @@ this.loops = loops;
             loops.awaitStarted();
         }
         return new PortolanNode(lifecycle, authority, control, api, grpc, dns, loops);
-}
+    }
 
-/** Blocks until the leader's loops have started, which needs a quorum, or until the node is closed. If this throws, close the node: it could otherwise lead without its loops. */
-public void awaitLeaderLoops() {
-loops.awaitStarted();
-}
+    /**
+     * Blocks until the leader's loops have started, which needs a quorum, or until the node is
+     * closed. If this throws, close the node: it could otherwise lead without its loops.
+     */
+    public void awaitLeaderLoops() {
+        loops.awaitStarted();
+    }
 
     public ControlNode control() {
         return control;

@@ -46,7 +46,7 @@ import java.util.concurrent.TimeUnit;
 public final class RemoteCatalogSource implements CatalogListWatcher, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteCatalogSource.class);
     private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(20);
-private static final int MAX_QUEUED_RESPONSES = 16;
+    private static final int MAX_QUEUED_RESPONSES = 16;
     private static final FollowRequest REQUEST =
             FollowRequest.newBuilder()
                     .addAllTypes(
@@ -91,25 +91,28 @@ private static final int MAX_QUEUED_RESPONSES = 16;
                 "the stream from the control cluster ended or timed out";
 
         private void run() {
-try {
-receive();
-responses.put(Optional.empty());
-} catch (InterruptedException e) {
-endReason = "closed";
-// If the queue is full, the reader times out after it has emptied the queue.
-responses.offer(Optional.empty());
-}
-}
+            try {
+                receive();
+                responses.put(Optional.empty());
+            } catch (InterruptedException e) {
+                endReason = "closed";
+                // If the queue is full, the reader times out after it has emptied the queue.
+                responses.offer(Optional.empty());
+            }
+        }
 
-private void receive() throws InterruptedException {
-try {
-awaitCaller().stream(ReplicaServiceGrpcClient.Follow, REQUEST, response -> responses.put(Optional.of(response)));
-} catch (ClientException | IOException e) {
-endReason = String.valueOf(e.getMessage());
-}
-}
+        private void receive() throws InterruptedException {
+            try {
+                awaitCaller().stream(
+                        ReplicaServiceGrpcClient.Follow,
+                        REQUEST,
+                        response -> responses.put(Optional.of(response)));
+            } catch (ClientException | IOException e) {
+                endReason = String.valueOf(e.getMessage());
+            }
+        }
 
-/**
+        /**
          * Returns the next response.
          *
          * @throws StoreException if the stream has ended or no response arrives in time

@@ -39,7 +39,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * An in-process federation for integration tests: control nodes, and simulated member clusters with
@@ -311,5 +310,4 @@ public final class TestFederation implements AutoCloseable {
                 node.authority().certificatePem(),
                 new Kubeconfig.Token(token));
     }
-
-    }
+}

@@ -9,14 +9,27 @@ final class CliReference {
     private CliReference() {}
 
     static MarkdownPage render() {
-        var page = new MarkdownPage().block("""
-                # Command line
-                This page has the `--help` of every command. In a checkout, `./portolan` also runs the [benchmarks](../../benchmarks/README.md)
-                and the [chaos tests](../../chaos-tests/README.md).
-                """);
-        CommandLine root = Portolan.commandLine().setUsageHelpWidth(120).setUsageHelpLongOptionsMaxWidth(32);
+        var page =
+                new MarkdownPage()
+                        .block(
+                                """
+                                # Command line
+                                This page has the `--help` of every command. In a checkout, `./portolan` also runs the [benchmarks](../../benchmarks/README.md)
+                                and the [chaos tests](../../chaos-tests/README.md).
+                                """);
+        CommandLine root =
+                Portolan.commandLine().setUsageHelpWidth(120).setUsageHelpLongOptionsMaxWidth(32);
         page.table("Command", "Purpose");
-        root.getSubcommands().forEach((name, command) -> page.row(MarkdownPage.link("portolan " + name), String.join(" ", command.getCommandSpec().usageMessage().description()).replace("%n", " ")));
+        root.getSubcommands()
+                .forEach((name, command) ->
+                        page.row(
+                                MarkdownPage.link("portolan " + name),
+                                String.join(
+                                                " ",
+                                                command.getCommandSpec()
+                                                        .usageMessage()
+                                                        .description())
+                                        .replace("%n", " ")));
         addSubcommands(page, root, "##");
         return page;
     }

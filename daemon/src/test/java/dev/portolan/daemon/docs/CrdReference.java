@@ -15,7 +15,16 @@ import java.util.stream.Collectors;
 
 /** Generates the reference of custom resources from the bundled CustomResourceDefinitions. */
 final class CrdReference {
-    private static final List<String> CONSTRAINTS = List.of("default", "enum", "minimum", "maximum", "minItems", "maxItems", "maxLength", "pattern");
+    private static final List<String> CONSTRAINTS =
+            List.of(
+                    "default",
+                    "enum",
+                    "minimum",
+                    "maximum",
+                    "minItems",
+                    "maxItems",
+                    "maxLength",
+                    "pattern");
 
     private CrdReference() {}
 
@@ -28,23 +37,41 @@ final class CrdReference {
                 crds.add(yaml.readTree(file.toFile()).required("spec"));
             }
         }
-        var page = new MarkdownPage().block("""
-                # Custom resources
-                This page lists the fields of the kinds that Portolan adds to Kubernetes. `kubectl explain KIND` shows the same descriptions.
-                In a field's path, `[]` stands for each item of a list, and `*` for each value of a map.
-                """);
+        var page =
+                new MarkdownPage()
+                        .block(
+                                """
+                                # Custom resources
+                                This page lists the fields of the kinds that Portolan adds to Kubernetes. `kubectl explain KIND` shows the same descriptions.
+                                In a field's path, `[]` stands for each item of a list, and `*` for each value of a map.
+                                """);
         page.table("Kind", "API group", "Versions", "Scope", "Short names");
         for (JsonNode crd : crds) {
-            page.row(link(crd.at("/names/kind").asText()), code(crd.path("group").asText()),
-                crd.path("versions").valueStream().map(version -> values(version.path("name"))).collect(Collectors.joining(", ")),
-                crd.path("scope").asText(), values(crd.at("/names/shortNames")));
+            page.row(
+                    link(crd.at("/names/kind").asText()),
+                    code(crd.path("group").asText()),
+                    crd.path("versions")
+                            .valueStream()
+                            .map(version -> values(version.path("name")))
+                            .collect(Collectors.joining(", ")),
+                    crd.path("scope").asText(),
+                    values(crd.at("/names/shortNames")));
         }
         for (JsonNode crd : crds) {
-            JsonNode stored = crd.path("versions").valueStream().filter(version -> version.path("storage").asBoolean()).findFirst().orElseThrow();
-            addSchema(page, "## " + crd.at("/names/kind").asText(), stored.requiredAt("/schema/openAPIV3Schema"));
+            JsonNode stored =
+                    crd.path("versions")
+                            .valueStream()
+                            .filter(version -> version.path("storage").asBoolean())
+                            .findFirst()
+                            .orElseThrow();
+            addSchema(
+                    page,
+                    "## " + crd.at("/names/kind").asText(),
+                    stored.requiredAt("/schema/openAPIV3Schema"));
         }
         page.block("## Shared types");
-        yaml.readTree(shared.toFile()).forEachEntry((name, schema) -> addSchema(page, "### " + simpleName(name), schema));
+        yaml.readTree(shared.toFile())
+                .forEachEntry((name, schema) -> addSchema(page, "### " + simpleName(name), schema));
         return page;
     }
 
@@ -58,12 +85,17 @@ final class CrdReference {
     }
 
     private static void addFields(MarkdownPage page, String parent, JsonNode schema) {
-        List<String> required = schema.path("required").valueStream().map(JsonNode::asText).toList();
-        schema.path("properties").forEachEntry((name, field) -> {
-            String path = parent.isEmpty() ? name : parent + "." + name;
-            page.row(code(path), type(field) + (required.contains(name) ? "; required" : ""), field.path("description").asText());
-            addFields(page, path, field);
-        });
+        List<String> required =
+                schema.path("required").valueStream().map(JsonNode::asText).toList();
+        schema.path("properties")
+                .forEachEntry((name, field) -> {
+                    String path = parent.isEmpty() ? name : parent + "." + name;
+                    page.row(
+                            code(path),
+                            type(field) + (required.contains(name) ? "; required" : ""),
+                            field.path("description").asText());
+                    addFields(page, path, field);
+                });
         if (schema.has("items")) {
             addFields(page, parent + "[]", schema.get("items"));
         } else if (schema.has("additionalProperties")) {
@@ -72,7 +104,11 @@ final class CrdReference {
     }
 
     private static String type(JsonNode schema) {
-        return baseType(schema) + CONSTRAINTS.stream().filter(schema::has).map(name -> "; " + name + " " + values(schema.get(name))).collect(Collectors.joining());
+        return baseType(schema)
+                + CONSTRAINTS.stream()
+                        .filter(schema::has)
+                        .map(name -> "; " + name + " " + values(schema.get(name)))
+                        .collect(Collectors.joining());
     }
 
     private static String baseType(JsonNode schema) {
@@ -87,7 +123,9 @@ final class CrdReference {
     }
 
     private static String values(JsonNode value) {
-        return value.isValueNode() || value.isObject() ? code(value.isTextual() && !value.asText().isEmpty() ? value.asText() : value) : value.valueStream().map(CrdReference::values).collect(Collectors.joining(", "));
+        return value.isValueNode() || value.isObject()
+                ? code(value.isTextual() && !value.asText().isEmpty() ? value.asText() : value)
+                : value.valueStream().map(CrdReference::values).collect(Collectors.joining(", "));
     }
 
     private static String simpleName(String definition) {

@@ -11,22 +11,29 @@ import java.util.regex.Pattern;
 
 /**
  * Generates the gRPC reference from the proto files: a table of methods for each service, and the
- * commented definition of each message. It reads the text, because compiled descriptors lack comments.
+ * commented definition of each message. It reads the text, because compiled descriptors lack
+ * comments.
  */
 final class GrpcReference {
     private static final String COMMENT = "(?m)((?:^ *//.*\\n)*)";
     private static final Pattern PACKAGE = Pattern.compile(COMMENT + "^package (.+);");
-    private static final Pattern DEFINITION = Pattern.compile(COMMENT + "^((service|message|enum) (\\w+) \\{(?s:}|.*?^}))");
-    private static final Pattern METHOD = Pattern.compile(COMMENT + "^ +rpc (\\w+)\\((stream |)(.+)\\)\\s+returns \\((stream |)(.+)\\)");
+    private static final Pattern DEFINITION =
+            Pattern.compile(COMMENT + "^((service|message|enum) (\\w+) \\{(?s:}|.*?^}))");
+    private static final Pattern METHOD =
+            Pattern.compile(
+                    COMMENT + "^ +rpc (\\w+)\\((stream |)(.+)\\)\\s+returns \\((stream |)(.+)\\)");
 
     private GrpcReference() {}
 
     static MarkdownPage render(Path directory) throws IOException {
-        var page = new MarkdownPage().block("""
-                # gRPC API
-                Generate a client from the [proto files](../../api/src/main/proto). The [gRPC guide](../guides/grpc.md) shows how to connect and retry,
-                and [Access control](../guides/operating.md#access-control) lists the permissions that each method needs.
-                """);
+        var page =
+                new MarkdownPage()
+                        .block(
+                                """
+                                # gRPC API
+                                Generate a client from the [proto files](../../api/src/main/proto). The [gRPC guide](../guides/grpc.md) shows how to connect and retry,
+                                and [Access control](../guides/operating.md#access-control) lists the permissions that each method needs.
+                                """);
         List<Path> files;
         try (var paths = Files.walk(directory)) {
             files = paths.filter(path -> path.toString().endsWith(".proto")).sorted().toList();
@@ -45,7 +52,11 @@ final class GrpcReference {
             if (definition.group(3).equals("service")) {
                 page.table("Method", "Request", "Response", "Description");
                 for (var method : METHOD.matcher(definition.group(2)).results().toList()) {
-                    page.row(code(method.group(2)), method.group(3) + link(method.group(4)), method.group(5) + link(method.group(6)), uncomment(method.group(1)));
+                    page.row(
+                            code(method.group(2)),
+                            method.group(3) + link(method.group(4)),
+                            method.group(5) + link(method.group(6)),
+                            uncomment(method.group(1)));
                 }
             } else {
                 page.block("```proto\n" + definition.group(2) + "\n```");

@@ -23,7 +23,8 @@ import java.util.Map;
 /** Tests that relative links and anchors resolve in every Markdown file of the repository. */
 class MarkdownLinksTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
-    private static final HtmlRenderer HTML = HtmlRenderer.builder().extensions(List.of(HeadingAnchorExtension.create())).build();
+    private static final HtmlRenderer HTML =
+            HtmlRenderer.builder().extensions(List.of(HeadingAnchorExtension.create())).build();
 
     private final Map<Path, String> renderedPages = new HashMap<>();
 
@@ -34,7 +35,9 @@ class MarkdownLinksTest {
 
     @Test
     void reportsMissingFilesAndAnchors(@TempDir Path directory) throws IOException {
-        Files.writeString(directory.resolve("a.md"), "# The `top`\n[1](#the-top) [2](a.md#end) [3](b.md) `[4](c.md)`");
+        Files.writeString(
+                directory.resolve("a.md"),
+                "# The `top`\n[1](#the-top) [2](a.md#end) [3](b.md) `[4](c.md)`");
 
         assertThat(brokenLinks(directory)).containsExactly("a.md: a.md#end", "a.md: b.md");
     }
@@ -42,7 +45,8 @@ class MarkdownLinksTest {
     @Test
     void everyPageIsInAnIndex() throws IOException {
         List<Path> indexed = new ArrayList<>(List.of(ROOT.resolve("docs/README.md")));
-        for (Path index : List.of(ROOT.resolve("docs/README.md"), ROOT.resolve("docs/decisions/README.md"))) {
+        for (Path index :
+                List.of(ROOT.resolve("docs/README.md"), ROOT.resolve("docs/decisions/README.md"))) {
             relativeLinks(index).forEach(link -> indexed.add(target(index, link)));
         }
         assertThat(pages(ROOT.resolve("docs"))).isNotEmpty().isSubsetOf(indexed);
@@ -53,7 +57,9 @@ class MarkdownLinksTest {
         for (Path page : pages(root)) {
             for (URI link : relativeLinks(page)) {
                 Path target = target(page, link);
-                if (!target.startsWith(root) || !Files.exists(target) || (link.getFragment() != null && !hasAnchor(target, link.getFragment()))) {
+                if (!target.startsWith(root)
+                        || !Files.exists(target)
+                        || (link.getFragment() != null && !hasAnchor(target, link.getFragment()))) {
                     broken.add(root.relativize(page) + ": " + link);
                 }
             }
@@ -74,12 +80,14 @@ class MarkdownLinksTest {
 
     private static List<URI> relativeLinks(Path page) throws IOException {
         List<URI> links = new ArrayList<>();
-        parse(page).accept(new AbstractVisitor() {
-            @Override
-            public void visit(Link link) {
-                links.add(URI.create(link.getDestination()));
-            }
-        });
+        parse(page)
+                .accept(
+                        new AbstractVisitor() {
+                            @Override
+                            public void visit(Link link) {
+                                links.add(URI.create(link.getDestination()));
+                            }
+                        });
         links.removeIf(URI::isAbsolute);
         return links;
     }
@@ -88,7 +96,9 @@ class MarkdownLinksTest {
         return Parser.builder().build().parse(Files.readString(page));
     }
 
-    /** Lists the Markdown files below a directory, except in hidden directories and build output. */
+    /**
+     * Lists the Markdown files below a directory, except in hidden directories and build output.
+     */
     private static List<Path> pages(Path directory) throws IOException {
         List<Path> pages = new ArrayList<>();
         try (var entries = Files.newDirectoryStream(directory)) {

@@ -9,7 +9,10 @@ final class MarkdownPage {
 
     /** Returns a link to a heading of the same page. */
     static String link(String heading) {
-        return "[%s](#%s)".formatted(heading, heading.toLowerCase(Locale.ROOT).replace(' ', '-').replace(".", ""));
+        return "[%s](#%s)"
+                .formatted(
+                        heading,
+                        heading.toLowerCase(Locale.ROOT).replace(' ', '-').replace(".", ""));
     }
 
     static String code(Object text) {
@@ -26,14 +29,21 @@ final class MarkdownPage {
 
     /** Starts a table, which is left out if no row follows. */
     void table(String... columns) {
-        pendingHeader = "\n| " + String.join(" | ", columns) + " |\n" + "|---".repeat(columns.length) + "|\n";
+        pendingHeader =
+                "\n| "
+                        + String.join(" | ", columns)
+                        + " |\n"
+                        + "|---".repeat(columns.length)
+                        + "|\n";
     }
 
     void row(String... cells) {
         text.append(pendingHeader);
         pendingHeader = "";
         for (String cell : cells) {
-            text.append("| ").append(cell.strip().replaceAll("\\s+", " ").replace("|", "\\|")).append(' ');
+            text.append("| ")
+                    .append(cell.strip().replaceAll("\\s+", " ").replace("|", "\\|"))
+                    .append(' ');
         }
         text.append("|\n");
     }

@@ -30,7 +30,16 @@ import java.util.regex.Pattern;
  */
 final class SettingsReference {
     /** The components whose path differs from their key in the settings file. */
-    private static final Map<String, String> KEYS = Map.of("security.keyFile", "encryption.keyFile", "security.tls", "api.tls", "security.oidc", "api.oidc", "security.audit", "audit");
+    private static final Map<String, String> KEYS =
+            Map.of(
+                    "security.keyFile",
+                    "encryption.keyFile",
+                    "security.tls",
+                    "api.tls",
+                    "security.oidc",
+                    "api.oidc",
+                    "security.audit",
+                    "audit");
 
     private static final Pattern RANGE = Pattern.compile("(\\d+\\w* to \\d+\\w*), not");
 
@@ -43,33 +52,51 @@ final class SettingsReference {
 
     static MarkdownPage render(Path sources) throws Exception {
         var reference = new SettingsReference(sources);
-        reference.addRecord("", PortolanConfig.class, ((ConfigResult.Valid) read(Map.of())).config());
-        var page = new MarkdownPage().block("""
-                # Settings
-                A control node reads its settings from three sources. Each overrides the ones before it:
+        reference.addRecord(
+                "", PortolanConfig.class, ((ConfigResult.Valid) read(Map.of())).config());
+        var page =
+                new MarkdownPage()
+                        .block(
+                                """
+                                # Settings
+                                A control node reads its settings from three sources. Each overrides the ones before it:
 
-                1. The YAML file of `--config`; see the [sample](../../deploy/config/portolan.yaml). Only the file can set a list.
-                2. Environment variables, such as `PORTOLAN_NODE_DATA_DIR` for `node.dataDir`.
-                3. Flags, such as `--set node.dataDir=/data`.
+                                1. The YAML file of `--config`; see the [sample](../../deploy/config/portolan.yaml). Only the file can set a list.
+                                2. Environment variables, such as `PORTOLAN_NODE_DATA_DIR` for `node.dataDir`.
+                                3. Flags, such as `--set node.dataDir=/data`.
 
-                `portolan config check FILE` reports every error, including unknown keys. A duration is a whole number with `ms`, `s`, `m` or `h`.
-                """);
+                                `portolan config check FILE` reports every error, including unknown keys. A duration is a whole number with `ms`, `s`, `m` or `h`.
+                                """);
         page.table("Key", "Type", "Default", "Description");
         reference.rowsByKey.values().forEach(page::row);
         return page;
     }
 
-    private void addRecord(String prefix, Class<?> owner, @Nullable Object defaults) throws Exception {
+    private void addRecord(String prefix, Class<?> owner, @Nullable Object defaults)
+            throws Exception {
         for (RecordComponent component : owner.getRecordComponents()) {
-            String key = KEYS.getOrDefault(prefix + component.getName(), prefix + component.getName());
-            Class<?> type = component.getGenericType() instanceof ParameterizedType generic ? (Class<?>) generic.getActualTypeArguments()[0] : component.getType();
+            String key =
+                    KEYS.getOrDefault(prefix + component.getName(), prefix + component.getName());
+            Class<?> type =
+                    component.getGenericType() instanceof ParameterizedType generic
+                            ? (Class<?>) generic.getActualTypeArguments()[0]
+                            : component.getType();
             boolean isList = component.getType() == List.class || component.getType() == Map.class;
             boolean isPlain = !isList && component.getType() != Optional.class;
             boolean isSection = type.getPackageName().equals(owner.getPackageName());
-            Object value = isPlain && defaults != null ? component.getAccessor().invoke(defaults) : null;
+            Object value =
+                    isPlain && defaults != null ? component.getAccessor().invoke(defaults) : null;
             if (!prefix.isEmpty()) {
-                String typeName = (isList ? "list of " : "") + (isSection ? "object" : typeName(key, type));
-                rowsByKey.put(key, new String[] {code(key), typeName, isSection ? "" : format(value), description(component)});
+                String typeName =
+                        (isList ? "list of " : "") + (isSection ? "object" : typeName(key, type));
+                rowsByKey.put(
+                        key,
+                        new String[] {
+                            code(key),
+                            typeName,
+                            isSection ? "" : format(value),
+                            description(component)
+                        });
             }
             if (isSection) {
                 addRecord(key + (isList ? "[]." : "."), type, value);
@@ -101,18 +128,28 @@ final class SettingsReference {
 
     private static String format(@Nullable Object value) {
         if (value instanceof Duration duration) {
-            return code(duration.toMillisPart() == 0 ? duration.toSeconds() + "s" : duration.toMillis() + "ms");
+            return code(
+                    duration.toMillisPart() == 0
+                            ? duration.toSeconds() + "s"
+                            : duration.toMillis() + "ms");
         }
         return value == null ? "" : code(value);
     }
 
     private String description(RecordComponent component) throws IOException {
         Class<?> owner = component.getDeclaringRecord();
-        String source = Files.readString(sources.resolve(owner.getNestHost().getName().replace('.', '/') + ".java"));
+        String source =
+                Files.readString(
+                        sources.resolve(owner.getNestHost().getName().replace('.', '/') + ".java"));
         int end = source.lastIndexOf("*/", source.indexOf("record " + owner.getSimpleName() + "("));
-        String javadoc = source.substring(source.lastIndexOf("/**", end), end).replaceAll("\\n[ *]*", " ");
-        var tag = Pattern.compile("@param " + component.getName() + " (.)(.*?) *(@param|$)").matcher(javadoc);
+        String javadoc =
+                source.substring(source.lastIndexOf("/**", end), end).replaceAll("\\n[ *]*", " ");
+        var tag =
+                Pattern.compile("@param " + component.getName() + " (.)(.*?) *(@param|$)")
+                        .matcher(javadoc);
         assertThat(tag.find()).as("@param %s of %s", component.getName(), owner).isTrue();
-        return tag.group(1).toUpperCase(Locale.ROOT) + tag.group(2).replaceAll("\\{@code (.*?)}", "`$1`") + ".";
+        return tag.group(1).toUpperCase(Locale.ROOT)
+                + tag.group(2).replaceAll("\\{@code (.*?)}", "`$1`")
+                + ".";
     }
 }

@@ -26,10 +26,14 @@ final class AuditEvents {
     }
 
     static String callerAndStatus(Document event) {
-return "%s>%s %s".formatted(event.text("user", "username"), event.text("impersonatedUser", "username"), event.text("responseStatus", "code"));
-}
+        return "%s>%s %s"
+                .formatted(
+                        event.text("user", "username"),
+                        event.text("impersonatedUser", "username"),
+                        event.text("responseStatus", "code"));
+    }
 
-static List<Document> comparable(Path log, List<HttpResponse<String>> responses)
+    static List<Document> comparable(Path log, List<HttpResponse<String>> responses)
             throws IOException {
         List<Document> events = read(log);
         return responses.stream()

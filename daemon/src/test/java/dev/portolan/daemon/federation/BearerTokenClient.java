@@ -1,7 +1,5 @@
 package dev.portolan.daemon.federation;
 
-import java.io.IOException;
-
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.daemon.client.Kubeconfig;
@@ -9,6 +7,7 @@ import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -63,10 +62,16 @@ record BearerTokenClient(HttpClient http, URI server) {
                 HttpResponse.BodyHandlers.ofString());
     }
 
-/** Sends a GET without a token, on a new HTTP/1.1 connection, and discards the response. */
-void getAnonymously(String path) throws IOException, InterruptedException {
-try (var anonymous = HttpClient.newBuilder().sslContext(http.sslContext()).version(HttpClient.Version.HTTP_1_1).build()) {
-anonymous.send(HttpRequest.newBuilder(server.resolve(path)).build(), HttpResponse.BodyHandlers.discarding());
-}
-}
+    /** Sends a GET without a token, on a new HTTP/1.1 connection, and discards the response. */
+    void getAnonymously(String path) throws IOException, InterruptedException {
+        try (var anonymous =
+                HttpClient.newBuilder()
+                        .sslContext(http.sslContext())
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build()) {
+            anonymous.send(
+                    HttpRequest.newBuilder(server.resolve(path)).build(),
+                    HttpResponse.BodyHandlers.discarding());
+        }
+    }
 }

@@ -38,8 +38,8 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /**
- * Runs the encryption procedures of docs/guides/security.md on three nodes, and searches their files for
- * plaintext Secret values.
+ * Runs the encryption procedures of docs/guides/security.md on three nodes, and searches their
+ * files for plaintext Secret values.
  */
 @Timeout(180)
 class EncryptionAtRestIT {

@@ -1,36 +1,49 @@
 package dev.portolan.daemon.federation;
 
-import io.vertx.core.Vertx;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.api.security.BearerTokens;
+import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
+import dev.portolan.config.ConfigSources;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.PortolanNode;
+
+import io.vertx.core.Vertx;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import dev.portolan.daemon.node.PortolanNode;
-import org.junit.jupiter.api.io.TempDir;
-import java.time.InstantSource;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
-import dev.portolan.config.ConfigSources;
-import dev.portolan.config.ConfigReader;
 import java.security.SecureRandom;
-import dev.portolan.daemon.node.ComponentLifecycle;
-import dev.portolan.api.security.BearerTokens;
+import java.time.InstantSource;
 import java.util.Map;
 
 /** Tests that a restarted node, which starts its loops in the background, reports their failure. */
 class LeaderLoopsIT {
-@Test
-void reportsALoopThatCannotStart(@TempDir Path directory) throws IOException {
-Path settings = ConfiguredNode.writeSettings(directory.resolve("a"), "");
-var parsed = (ConfigResult.Valid) ConfigReader.read(ConfigSources.ofFile("a", Files.readString(settings)));
-try (var lifecycle = new ComponentLifecycle()) {
-Vertx vertx = lifecycle.addVertx();
-ConfiguredNode.start(settings, vertx, InstantSource.system(), lifecycle).node().close();
-var withoutTiming = new PortolanNode.Environment(vertx, new BearerTokens(Map.of()), null, InstantSource.system(), new SecureRandom());
+    @Test
+    void reportsALoopThatCannotStart(@TempDir Path directory) throws IOException {
+        Path settings = ConfiguredNode.writeSettings(directory.resolve("a"), "");
+        var parsed =
+                (ConfigResult.Valid)
+                        ConfigReader.read(ConfigSources.ofFile("a", Files.readString(settings)));
+        try (var lifecycle = new ComponentLifecycle()) {
+            Vertx vertx = lifecycle.addVertx();
+            ConfiguredNode.start(settings, vertx, InstantSource.system(), lifecycle).node().close();
+            var withoutTiming =
+                    new PortolanNode.Environment(
+                            vertx,
+                            new BearerTokens(Map.of()),
+                            null,
+                            InstantSource.system(),
+                            new SecureRandom());
 
-PortolanNode restarted = lifecycle.add("restarted", PortolanNode.start(parsed.config(), withoutTiming));
+            PortolanNode restarted =
+                    lifecycle.add("restarted", PortolanNode.start(parsed.config(), withoutTiming));
 
-assertThatThrownBy(restarted::awaitLeaderLoops).hasMessageContaining("timing()");
-}
-}
+            assertThatThrownBy(restarted::awaitLeaderLoops).hasMessageContaining("timing()");
+        }
+    }
 }

@@ -35,8 +35,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -332,7 +330,7 @@ class LoginAndAuditIT {
         }
         api.getAnonymously("/portolan/v1/agents/x");
 
-await().untilAsserted(() ->
+        await().untilAsserted(() ->
                 assertThat(read(log))
                         .filteredOn(
                                 event -> event.text("requestURI").matches(".*/(Follow|agents/x)"))

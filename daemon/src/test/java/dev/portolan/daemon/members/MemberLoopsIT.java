@@ -4,6 +4,7 @@ import static dev.portolan.daemon.members.ShopManifests.configMap;
 import static dev.portolan.daemon.members.ShopManifests.deployment;
 import static dev.portolan.daemon.members.ShopManifests.service;
 import static dev.portolan.daemon.members.ShopManifests.slice;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -374,5 +375,4 @@ class MemberLoopsIT {
                         """
                                 .formatted(replicas, replicas)));
     }
-
 }

@@ -4,7 +4,7 @@ import dev.portolan.model.resource.Document;
 
 /** The objects of a small service, {@code shop/web}. */
 final class ShopManifests {
-private ShopManifests() {}
+    private ShopManifests() {}
 
     static Document deployment(int replicas) {
         return Document.parse(
