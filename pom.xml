@@ -28,7 +28,9 @@
     <module>discovery</module>
     <module>dns</module>
     <module>replication</module>
-    <module>control</module>
+    <module>control/raft</module>
+    <module>control/store</module>
+    <module>control/engines</module>
     <module>members</module>
     <module>scheduler</module>
     <module>api</module>
@@ -176,7 +178,31 @@
       </dependency>
       <dependency>
         <groupId>dev.portolan</groupId>
-        <artifactId>portolan-control</artifactId>
+        <artifactId>portolan-control-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-control-raft</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-control-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-control-store</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-control-engines</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

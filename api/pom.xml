@@ -107,7 +107,12 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
-      <artifactId>portolan-control</artifactId>
+      <artifactId>portolan-control-store</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-control-engines</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -47,7 +47,15 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
-      <artifactId>portolan-control</artifactId>
+      <artifactId>portolan-control-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-control-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-control-engines</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>

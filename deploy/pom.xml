@@ -37,7 +37,7 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
-      <artifactId>portolan-control</artifactId>
+      <artifactId>portolan-control-engines</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>

@@ -31,7 +31,7 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
-      <artifactId>portolan-control</artifactId>
+      <artifactId>portolan-control-store</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

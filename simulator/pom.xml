@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
-      <artifactId>portolan-control</artifactId>
+      <artifactId>portolan-control-store</artifactId>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>

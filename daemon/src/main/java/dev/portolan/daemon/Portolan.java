@@ -1,8 +1,8 @@
 package dev.portolan.daemon;
 
 import dev.portolan.api.security.CertificateAuthorityException;
-import dev.portolan.control.backup.BackupException;
-import dev.portolan.control.encryption.EncryptionException;
+import dev.portolan.control.store.backup.BackupException;
+import dev.portolan.control.store.encryption.EncryptionException;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.command.AgentCommand;
 import dev.portolan.daemon.command.BackupCommand;

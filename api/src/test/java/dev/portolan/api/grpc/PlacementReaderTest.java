@@ -2,7 +2,7 @@ package dev.portolan.api.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

@@ -6,7 +6,7 @@ import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.placement.PlacementPreview;

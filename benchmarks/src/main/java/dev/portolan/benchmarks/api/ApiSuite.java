@@ -9,7 +9,7 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.ResultRow;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

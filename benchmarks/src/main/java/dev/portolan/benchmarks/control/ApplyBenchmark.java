@@ -1,11 +1,11 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.control.state.CommandCodec;
-import dev.portolan.control.state.CommandRequest;
-import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.RequestId;
-import dev.portolan.control.state.StateTransition;
-import dev.portolan.control.state.StoreCommand;
+import dev.portolan.control.store.state.CommandCodec;
+import dev.portolan.control.store.state.CommandRequest;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.control.store.state.RequestId;
+import dev.portolan.control.store.state.StateTransition;
+import dev.portolan.control.store.state.StoreCommand;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

@@ -3,7 +3,7 @@ package dev.portolan.benchmarks.control;
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.LoadGenerator.Result;
 import dev.portolan.benchmarks.ResultRow;
-import dev.portolan.control.LocalControlCluster;
+import dev.portolan.control.engines.LocalControlCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;

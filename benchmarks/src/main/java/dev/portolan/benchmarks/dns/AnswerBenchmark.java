@@ -1,6 +1,6 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.catalog.CatalogInformer;
 import dev.portolan.dns.corefile.Corefile;

@@ -4,7 +4,7 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.dns.catalog.CatalogCacheFile;
 import dev.portolan.dns.catalog.CatalogListWatcher;

@@ -4,7 +4,7 @@ import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;

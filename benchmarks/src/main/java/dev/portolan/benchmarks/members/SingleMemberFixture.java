@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks.members;
 
 import dev.portolan.benchmarks.ScratchDirectory;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.runtime.MembersRuntime;

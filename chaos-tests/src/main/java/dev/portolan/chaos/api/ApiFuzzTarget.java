@@ -12,7 +12,7 @@ import dev.portolan.api.kube.protocol.ResponseJson;
 import dev.portolan.api.kube.verb.RequestBodyParser;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.Revision;

@@ -3,7 +3,7 @@ package dev.portolan.chaos.control;
 import dev.portolan.chaos.control.process.ControlProcess;
 import dev.portolan.chaos.disk.FaultyDisk;
 import dev.portolan.chaos.disk.PreloadLibrary;
-import dev.portolan.control.LogEngine;
+import dev.portolan.control.engines.LogEngine;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.disk.PreloadLibrary;
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
-import dev.portolan.control.LogEngine;
+import dev.portolan.control.engines.LogEngine;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.disk.PowerCut;
 import dev.portolan.chaos.disk.PowerCut.EntryDurability;
-import dev.portolan.control.LogEngine;
+import dev.portolan.control.engines.LogEngine;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.control;
 
-import dev.portolan.control.LogEngine;
+import dev.portolan.control.engines.LogEngine;
 
 /**
  * The fault that a round injects. The constant names appear in the results files and in {@code

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.control;
 
-import dev.portolan.control.LogEngine;
+import dev.portolan.control.engines.LogEngine;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.control;
 
-import dev.portolan.control.LogEngine;
+import dev.portolan.control.engines.LogEngine;
 
 import java.time.Duration;
 import java.util.List;

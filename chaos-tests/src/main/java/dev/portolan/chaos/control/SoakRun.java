@@ -1,7 +1,7 @@
 package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.control.ResourceSample.Metric;
-import dev.portolan.control.LogEngine;
+import dev.portolan.control.engines.LogEngine;
 
 import java.io.IOException;
 import java.nio.file.Files;

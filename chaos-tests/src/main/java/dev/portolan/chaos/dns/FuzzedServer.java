@@ -1,6 +1,6 @@
 package dev.portolan.chaos.dns;
 
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;

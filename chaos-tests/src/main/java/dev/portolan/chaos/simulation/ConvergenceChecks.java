@@ -1,6 +1,6 @@
 package dev.portolan.chaos.simulation;
 
-import dev.portolan.control.state.FederationState;
+import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;

@@ -1,6 +1,6 @@
 package dev.portolan.chaos.simulation;
 
-import dev.portolan.control.state.FederationState;
+import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;

@@ -1,12 +1,12 @@
 package dev.portolan.chaos.simulation;
 
-import dev.portolan.control.state.CommandRequest;
-import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.RequestId;
-import dev.portolan.control.state.RetentionLimits;
-import dev.portolan.control.state.StateTransition;
-import dev.portolan.control.state.StoreCommand;
-import dev.portolan.control.state.StoreResult;
+import dev.portolan.control.store.state.CommandRequest;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.control.store.state.RequestId;
+import dev.portolan.control.store.state.RetentionLimits;
+import dev.portolan.control.store.state.StateTransition;
+import dev.portolan.control.store.state.StoreCommand;
+import dev.portolan.control.store.state.StoreResult;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Document;

@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.importer.Location;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -254,6 +255,39 @@ class ArchitectureTest {
                 .resideInAPackage("dev.portolan.daemon.command")
                 .should()
                 .haveRawType(org.slf4j.Logger.class)
+                .check(CLASSES);
+    }
+
+    /**
+     * Each row has a package, and a pattern for the prefixes of the other classes that it may use.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "control.raft, model.(control.Node(Name|Address)|net.Pem)",
+        "control.store, model|control.raft.disk",
+        "control.store.log, model.control",
+        "control.engines.leader, model|control.(raft.(peer|wire)|store.log)",
+        "control.engines.embedded, model|control.(raft|store.log|engines.(leader|membership))",
+        "control.engines.atomix, model|control.(raft|store.log|engines.leader)"
+    })
+    void controlLayersHaveOnlyAllowedDependencies(String layer, String allowed) {
+        noClasses()
+                .that()
+                .resideInAPackage(packagesOf(layer))
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("dev.portolan.(?!" + layer + "|" + allowed + ").*")
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyTheAtomixEngineUsesAtomix() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(packagesOf("control.engines.atomix"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.atomix..")
                 .check(CLASSES);
     }
 

@@ -204,12 +204,11 @@ class RepositoryTest {
     }
 
     private static List<Path> modules() throws IOException {
-        try (Stream<Path> directories = Files.list(ROOT)) {
-            return directories
-                    .filter(directory -> Files.exists(directory.resolve("pom.xml")))
-                    .sorted()
-                    .toList();
-        }
+        return Pattern.compile("<module>(.+)</module>")
+                .matcher(Files.readString(ROOT.resolve("pom.xml")))
+                .results()
+                .map(module -> ROOT.resolve(module.group(1)))
+                .toList();
     }
 
     private static Path findRoot() {

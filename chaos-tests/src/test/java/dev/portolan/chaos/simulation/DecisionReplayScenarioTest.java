@@ -5,11 +5,11 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.RetentionLimits;
-import dev.portolan.control.state.StateTransition;
-import dev.portolan.control.state.StoreCommand;
-import dev.portolan.control.state.StoreResult;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.control.store.state.RetentionLimits;
+import dev.portolan.control.store.state.StateTransition;
+import dev.portolan.control.store.state.StoreCommand;
+import dev.portolan.control.store.state.StoreResult;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;

@@ -2,10 +2,10 @@ package dev.portolan.daemon.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.control.OfflineBackup;
-import dev.portolan.control.backup.Backup;
-import dev.portolan.control.backup.BackupFile;
-import dev.portolan.control.backup.BackupMetadata;
+import dev.portolan.control.engines.OfflineBackup;
+import dev.portolan.control.store.backup.Backup;
+import dev.portolan.control.store.backup.BackupFile;
+import dev.portolan.control.store.backup.BackupMetadata;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;

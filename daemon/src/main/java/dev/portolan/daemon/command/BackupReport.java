@@ -2,8 +2,8 @@ package dev.portolan.daemon.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.control.backup.Backup;
-import dev.portolan.control.backup.BackupMetadata;
+import dev.portolan.control.store.backup.Backup;
+import dev.portolan.control.store.backup.BackupMetadata;
 import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.resource.Json;
 

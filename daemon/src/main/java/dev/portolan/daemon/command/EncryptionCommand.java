@@ -1,8 +1,8 @@
 package dev.portolan.daemon.command;
 
 import dev.portolan.api.security.PrivateFiles;
-import dev.portolan.control.encryption.EncryptionStatus;
-import dev.portolan.control.encryption.SecretKeyset;
+import dev.portolan.control.store.encryption.EncryptionStatus;
+import dev.portolan.control.store.encryption.SecretKeyset;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.model.resource.ResourceKey;

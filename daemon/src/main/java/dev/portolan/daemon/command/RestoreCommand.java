@@ -1,11 +1,11 @@
 package dev.portolan.daemon.command;
 
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.control.BackupRestorer;
-import dev.portolan.control.backup.Backup;
-import dev.portolan.control.backup.BackupFile;
-import dev.portolan.control.encryption.SecretCipher;
-import dev.portolan.control.state.FederationState;
+import dev.portolan.control.engines.BackupRestorer;
+import dev.portolan.control.store.backup.Backup;
+import dev.portolan.control.store.backup.BackupFile;
+import dev.portolan.control.store.encryption.SecretCipher;
+import dev.portolan.control.store.state.FederationState;
 import dev.portolan.daemon.node.ControlNodeLayout;
 import dev.portolan.daemon.node.EncryptionKeyFile;
 import dev.portolan.model.resource.Namespace;

@@ -2,10 +2,10 @@ package dev.portolan.daemon.node;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.control.ControlOptions;
-import dev.portolan.control.peer.NodeCredentials;
-import dev.portolan.control.peer.PeerIdentity;
-import dev.portolan.control.state.RetentionLimits;
+import dev.portolan.control.engines.ControlOptions;
+import dev.portolan.control.raft.peer.NodeCredentials;
+import dev.portolan.control.raft.peer.PeerIdentity;
+import dev.portolan.control.store.state.RetentionLimits;
 
 import java.time.InstantSource;
 

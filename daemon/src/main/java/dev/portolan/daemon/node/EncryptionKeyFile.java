@@ -2,8 +2,8 @@ package dev.portolan.daemon.node;
 
 import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.control.encryption.EncryptionException;
-import dev.portolan.control.encryption.SecretKeyset;
+import dev.portolan.control.store.encryption.EncryptionException;
+import dev.portolan.control.store.encryption.SecretKeyset;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,7 +2,7 @@ package dev.portolan.daemon.node;
 
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.control.ControlNode;
+import dev.portolan.control.engines.ControlNode;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.pull.AgentTunnels;

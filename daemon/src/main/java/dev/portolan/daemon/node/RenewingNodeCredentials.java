@@ -2,9 +2,9 @@ package dev.portolan.daemon.node;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.control.peer.CredentialSource;
-import dev.portolan.control.peer.NodeCredentials;
-import dev.portolan.control.peer.PeerIdentity;
+import dev.portolan.control.raft.peer.CredentialSource;
+import dev.portolan.control.raft.peer.NodeCredentials;
+import dev.portolan.control.raft.peer.PeerIdentity;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package dev.portolan.daemon.node;
 
 import dev.portolan.config.PortolanConfig;
-import dev.portolan.control.ControlNode;
-import dev.portolan.control.QuotaStore;
-import dev.portolan.control.state.StorageUsage;
+import dev.portolan.control.engines.ControlNode;
+import dev.portolan.control.store.QuotaStore;
+import dev.portolan.control.store.state.StorageUsage;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

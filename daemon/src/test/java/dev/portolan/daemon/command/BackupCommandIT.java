@@ -4,9 +4,9 @@ import static dev.portolan.daemon.command.CliFixture.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.ControlNode;
-import dev.portolan.control.ControlOptions;
-import dev.portolan.control.LocalControlCluster;
+import dev.portolan.control.engines.ControlNode;
+import dev.portolan.control.engines.ControlOptions;
+import dev.portolan.control.engines.LocalControlCluster;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;

@@ -3,7 +3,7 @@ package dev.portolan.daemon.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.client.Kubeconfig;

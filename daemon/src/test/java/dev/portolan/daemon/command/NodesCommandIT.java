@@ -2,7 +2,7 @@ package dev.portolan.daemon.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.daemon.command.CliFixture.CommandResult;
 import dev.portolan.model.control.ControlCluster.Refused.Reason;
 import dev.portolan.model.fixture.FakeControlCluster;

@@ -9,8 +9,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.PrivateFiles;
-import dev.portolan.control.encryption.EncryptionStatus;
-import dev.portolan.control.encryption.SecretKeyset;
+import dev.portolan.control.store.encryption.EncryptionStatus;
+import dev.portolan.control.store.encryption.SecretKeyset;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.KubectlApply;

@@ -3,7 +3,7 @@ package dev.portolan.daemon.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.dns.DnsOptions;

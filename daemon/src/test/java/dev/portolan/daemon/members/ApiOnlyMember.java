@@ -9,7 +9,7 @@ import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.api.security.UserIdentity;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;

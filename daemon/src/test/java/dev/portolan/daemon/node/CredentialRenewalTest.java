@@ -6,8 +6,8 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
-import dev.portolan.control.peer.NodeCredentials;
-import dev.portolan.control.peer.PeerIdentity;
+import dev.portolan.control.raft.peer.NodeCredentials;
+import dev.portolan.control.raft.peer.PeerIdentity;
 import dev.portolan.model.control.NodeName;
 
 import org.junit.jupiter.api.Test;

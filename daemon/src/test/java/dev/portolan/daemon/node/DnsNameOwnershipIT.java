@@ -7,7 +7,7 @@ import dev.portolan.api.admission.AdmissionCheck;
 import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.discovery.names.GlobalNamesBuilder;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.dns.names.GlobalNameValidator;

@@ -1,9 +1,9 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.control.state.FeatureLevel;
-import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.RetentionLimits;
-import dev.portolan.control.state.StoreCommand;
+import dev.portolan.control.store.state.FeatureLevel;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.control.store.state.RetentionLimits;
+import dev.portolan.control.store.state.StoreCommand;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;

@@ -9,7 +9,7 @@ import dev.portolan.api.kube.protocol.WatchEventSource;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;

@@ -1,10 +1,10 @@
 package dev.portolan.chaos.control.process;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.control.ControlNode;
-import dev.portolan.control.ControlOptions;
-import dev.portolan.control.LogEngine;
-import dev.portolan.control.peer.PeerIdentity;
+import dev.portolan.control.engines.ControlNode;
+import dev.portolan.control.engines.ControlOptions;
+import dev.portolan.control.engines.LogEngine;
+import dev.portolan.control.raft.peer.PeerIdentity;
 import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;

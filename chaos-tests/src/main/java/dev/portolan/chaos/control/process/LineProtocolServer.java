@@ -1,7 +1,7 @@
 package dev.portolan.chaos.control.process;
 
-import dev.portolan.control.ControlNode;
-import dev.portolan.control.state.SnapshotCodec;
+import dev.portolan.control.engines.ControlNode;
+import dev.portolan.control.store.state.SnapshotCodec;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;

@@ -5,7 +5,7 @@ import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;

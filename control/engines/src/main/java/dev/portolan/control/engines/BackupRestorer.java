@@ -1,0 +1,138 @@
+package dev.portolan.control.engines;
+
+import dev.portolan.control.raft.LogPosition;
+import dev.portolan.control.raft.RaftMembership;
+import dev.portolan.control.raft.RaftSnapshot;
+import dev.portolan.control.raft.disk.DataDirectories;
+import dev.portolan.control.raft.journal.NodeDirectory;
+import dev.portolan.control.store.FileSnapshotStore;
+import dev.portolan.control.store.backup.Backup;
+import dev.portolan.control.store.backup.BackupException;
+import dev.portolan.control.store.backup.BackupMetadata;
+import dev.portolan.control.store.log.LogIndex;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.control.store.state.RestoredState;
+import dev.portolan.model.control.NodeAddress;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Restores a backup into the data directory of the first node of a new control cluster.
+ *
+ * <p>All other nodes must join that node with empty disks. If each restored a file of its own,
+ * their logs could match in index and term while their states differ.
+ */
+public final class BackupRestorer {
+    private static final String TEMP_SUFFIX = ".unfinished";
+
+    private BackupRestorer() {}
+
+    /**
+     * Creates the data directory ({@link ControlOptions#dataDir}) of a single-node cluster from a
+     * backup, atomically and durably.
+     *
+     * @param directory must be missing or empty
+     * @param self the node's name and advertised address
+     * @param age the age of the backup, which determines how far the revision jumps; see {@link
+     *     RestoredState}
+     * @param random the source of the new disk ID
+     * @return the initial state of the new cluster
+     * @throws BackupException if the directory is not empty or cannot be written
+     */
+    public static FederationState restore(
+            Backup backup, Duration age, Path directory, NodeAddress self, RandomGenerator random) {
+        Path target = directory.toAbsolutePath();
+        Path tempDirectory = target.resolveSibling(target.getFileName() + TEMP_SUFFIX);
+        try {
+            requireEmpty(directory);
+            deleteRecursively(tempDirectory);
+            FederationState state = RestoredState.from(backup.state(), age);
+            writeDataDirectory(backup.metadata(), state, tempDirectory, self, random);
+            Files.move(tempDirectory, target, StandardCopyOption.ATOMIC_MOVE);
+            DataDirectories.sync(target.getParent());
+            return state;
+        } catch (IOException | UncheckedIOException | IllegalStateException e) {
+            cleanUpAfterFailure(tempDirectory, e);
+            throw new BackupException(
+                    "cannot create "
+                            + directory
+                            + " ("
+                            + e.getMessage()
+                            + "): choose another location",
+                    e);
+        }
+    }
+
+    private static void requireEmpty(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            if (files.findAny().isPresent()) {
+                throw new BackupException(
+                        directory
+                                + " is not empty: a restore starts a new control cluster. If the"
+                                + " old cluster is permanently lost, move this directory away");
+            }
+        }
+    }
+
+    private static void writeDataDirectory(
+            BackupMetadata metadata,
+            FederationState state,
+            Path directory,
+            NodeAddress self,
+            RandomGenerator random)
+            throws IOException {
+        LogIndex index = new LogIndex(Math.max(1, metadata.index().value()));
+        byte[] snapshotData =
+                FileSnapshotStore.writeOffline(
+                        directory.resolve(FileSnapshotStore.DIRECTORY_NAME), index, state);
+        long term = state.term().value();
+        try (NodeDirectory node =
+                NodeDirectory.open(
+                        directory,
+                        metadata.cluster(),
+                        self.node(),
+                        random,
+                        (message, cause) -> {
+                            throw new BackupException(message, cause);
+                        })) {
+            node.hardState().save(term, Optional.empty());
+            node.journal()
+                    .installSnapshot(
+                            new RaftSnapshot(
+                                    new LogPosition(index.value(), term),
+                                    RaftMembership.initial(List.of(self)),
+                                    snapshotData));
+        }
+    }
+
+    private static void cleanUpAfterFailure(Path tempDirectory, Exception cause) {
+        try {
+            deleteRecursively(tempDirectory);
+        } catch (IOException e) {
+            cause.addSuppressed(e);
+        }
+    }
+
+    private static void deleteRecursively(Path tempDirectory) throws IOException {
+        if (!Files.exists(tempDirectory)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(tempDirectory)) {
+            for (Path file : files.toList().reversed()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.portolan.control.engines;
+
+import dev.portolan.control.raft.peer.CredentialSource;
+import dev.portolan.control.store.state.RetentionLimits;
+import dev.portolan.model.control.NodeAddress;
+import dev.portolan.model.control.NodeName;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The settings of one control node.
+ *
+ * @param cluster the name of the control cluster; nodes of other clusters are rejected
+ * @param nodeId this node's name, which must be among the peers
+ * @param peers all nodes: one, three or five
+ * @param dataDir this node's directory on durable storage
+ * @param electionTimeout the time without contact with the leader after which a node starts an
+ *     election
+ * @param heartbeat the leader's heartbeat interval; at most half the election timeout
+ * @param writeTimeout the time allowed for a write to be committed and applied locally
+ * @param readTimeout the time allowed for a linearizable read to obtain a read index
+ * @param limits the retention limits; the leader's apply to all nodes
+ * @param clock the source of timestamps
+ * @param credentials this node's certificate for mutual TLS, required if there are other nodes; see
+ *     {@link dev.portolan.control.raft.peer.PeerIdentity}
+ * @param join true if a node without data waits to be added to a running cluster instead of
+ *     bootstrapping one; {@code peers} then lists the nodes it may contact
+ * @param engine the log implementation, which must be the same on all nodes
+ * @param routes addresses to dial instead of the peers' advertised ones, for example behind NAT
+ * @param keyFile the keyset that encrypts Secrets; it may appear and change while the node runs
+ */
+public record ControlOptions(
+        String cluster,
+        NodeName nodeId,
+        List<NodeAddress> peers,
+        Path dataDir,
+        Duration electionTimeout,
+        Duration heartbeat,
+        Duration writeTimeout,
+        Duration readTimeout,
+        RetentionLimits limits,
+        InstantSource clock,
+        Optional<CredentialSource> credentials,
+        boolean join,
+        LogEngine engine,
+        List<NodeAddress> routes,
+        Optional<Path> keyFile) {
+    private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+    public ControlOptions {
+        peers = List.copyOf(peers);
+        routes = List.copyOf(routes);
+    }
+
+    /** Returns options with defaults for all other settings. */
+    public static ControlOptions of(
+            String cluster,
+            NodeName nodeId,
+            List<NodeAddress> peers,
+            Path dataDir,
+            InstantSource clock) {
+        return new ControlOptions(
+                cluster,
+                nodeId,
+                peers,
+                dataDir,
+                DEFAULT_ELECTION_TIMEOUT,
+                DEFAULT_ELECTION_TIMEOUT.dividedBy(5),
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(2),
+                RetentionLimits.INITIAL,
+                clock,
+                Optional.empty(),
+                false,
+                LogEngine.PORTOLAN,
+                List.of(),
+                Optional.empty());
+    }
+
+    public ControlOptions withLimits(RetentionLimits newLimits) {
+        return with(builder -> builder.limits = newLimits);
+    }
+
+    public ControlOptions withElectionTimeout(Duration timeout, Duration heartbeatInterval) {
+        return with(builder -> {
+            builder.electionTimeout = timeout;
+            builder.heartbeat = heartbeatInterval;
+        });
+    }
+
+    public ControlOptions withCredentials(CredentialSource source) {
+        return with(builder -> builder.credentials = Optional.of(source));
+    }
+
+    public ControlOptions withJoin(boolean shouldJoin) {
+        return with(builder -> builder.join = shouldJoin);
+    }
+
+    public ControlOptions withEngine(LogEngine newEngine) {
+        return with(builder -> builder.engine = newEngine);
+    }
+
+    public ControlOptions withRoutes(List<NodeAddress> newRoutes) {
+        return with(builder -> builder.routes = newRoutes);
+    }
+
+    public ControlOptions withKeyFile(Path file) {
+        return with(builder -> builder.keyFile = Optional.of(file));
+    }
+
+    /** The fields that a copy can change. */
+    private static final class Builder {
+        private Duration electionTimeout;
+        private Duration heartbeat;
+        private RetentionLimits limits;
+        private Optional<CredentialSource> credentials;
+        private boolean join;
+        private LogEngine engine;
+        private List<NodeAddress> routes;
+        private Optional<Path> keyFile;
+
+        private Builder(ControlOptions options) {
+            this.electionTimeout = options.electionTimeout;
+            this.heartbeat = options.heartbeat;
+            this.limits = options.limits;
+            this.credentials = options.credentials;
+            this.join = options.join;
+            this.engine = options.engine;
+            this.routes = options.routes;
+            this.keyFile = options.keyFile;
+        }
+    }
+
+    private ControlOptions with(Consumer<Builder> change) {
+        Builder builder = new Builder(this);
+        change.accept(builder);
+        return new ControlOptions(
+                cluster,
+                nodeId,
+                peers,
+                dataDir,
+                builder.electionTimeout,
+                builder.heartbeat,
+                writeTimeout,
+                readTimeout,
+                builder.limits,
+                clock,
+                builder.credentials,
+                builder.join,
+                builder.engine,
+                builder.routes,
+                builder.keyFile);
+    }
+}

@@ -1,0 +1,13 @@
+package dev.portolan.control.engines.leader;
+
+/**
+ * Thrown when a request reaches a node that is not the leader. The request had no effect and can be
+ * retried.
+ */
+public final class NotLeaderException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public NotLeaderException() {
+        super("this node is not the leader");
+    }
+}

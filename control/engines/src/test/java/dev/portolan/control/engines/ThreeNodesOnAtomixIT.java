@@ -1,0 +1,9 @@
+package dev.portolan.control.engines;
+
+/** Runs the tests of {@link ThreeNodesIT} on the Atomix engine. */
+class ThreeNodesOnAtomixIT extends ThreeNodesIT {
+    @Override
+    LogEngine engine() {
+        return LogEngine.ATOMIX;
+    }
+}

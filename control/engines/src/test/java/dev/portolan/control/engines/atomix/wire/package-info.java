@@ -1,0 +1,5 @@
+/** Round-trip, truncation and fuzz tests for the wire formats of Atomix messages. */
+@NullMarked
+package dev.portolan.control.engines.atomix.wire;
+
+import org.jspecify.annotations.NullMarked;

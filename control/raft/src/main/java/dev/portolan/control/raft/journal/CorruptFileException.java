@@ -1,0 +1,20 @@
+package dev.portolan.control.raft.journal;
+
+/**
+ * Thrown when a {@link ChecksummedFile} fails validation. The message names the file and the failed
+ * check.
+ */
+final class CorruptFileException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String problem;
+
+    CorruptFileException(String problem) {
+        super(problem);
+        this.problem = problem;
+    }
+
+    String problem() {
+        return problem;
+    }
+}

@@ -1,0 +1,34 @@
+package dev.portolan.control.raft.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+
+final class PendingHandshakesTest {
+    @Test
+    void limitsEachAddressAndClosesOnlyUnfinishedHandshakesAtTheDeadline() throws IOException {
+        List<Runnable> deadlines = new ArrayList<>();
+        var handshakes = new PendingHandshakes(4, deadlines::add);
+        InetAddress attacker = InetAddress.ofLiteral("192.0.2.1");
+        try (var slow = new Socket();
+                var second = new Socket();
+                var peer = new Socket()) {
+            assertThat(handshakes.tryAcquire(slow, attacker)).isTrue();
+            assertThat(handshakes.tryAcquire(second, attacker)).isFalse();
+            assertThat(handshakes.tryAcquire(peer, InetAddress.ofLiteral("192.0.2.2"))).isTrue();
+            handshakes.release(peer);
+
+            deadlines.forEach(Runnable::run);
+
+            assertThat(slow.isClosed()).isTrue();
+            assertThat(peer.isClosed()).isFalse();
+            assertThat(handshakes.tryAcquire(second, attacker)).isTrue();
+        }
+    }
+}

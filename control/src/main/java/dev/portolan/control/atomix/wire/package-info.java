@@ -1,8 +1,0 @@
-/**
- * Explicit wire formats for Atomix's Raft messages. They keep network input away from Atomix's Kryo
- * serializer, which would instantiate whichever classes the bytes specify.
- */
-@NullMarked
-package dev.portolan.control.atomix.wire;
-
-import org.jspecify.annotations.NullMarked;

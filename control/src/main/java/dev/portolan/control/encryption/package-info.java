@@ -1,8 +1,0 @@
-/**
- * Encryption of Secrets before they enter the log, and rotation of its keys. See decision record
- * 0013.
- */
-@NullMarked
-package dev.portolan.control.encryption;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Safety checks for adding and removing control nodes and for transferring leadership. They are
- * pure functions of the leader's status and run before anything is written to the log.
- */
-@NullMarked
-package dev.portolan.control.membership;
-
-import org.jspecify.annotations.NullMarked;

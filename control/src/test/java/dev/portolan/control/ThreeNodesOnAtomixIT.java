@@ -1,9 +1,0 @@
-package dev.portolan.control;
-
-/** Runs the tests of {@link ThreeNodesIT} on the Atomix engine. */
-class ThreeNodesOnAtomixIT extends ThreeNodesIT {
-    @Override
-    LogEngine engine() {
-        return LogEngine.ATOMIX;
-    }
-}

@@ -1,5 +1,0 @@
-/** Round-trip, truncation and fuzz tests for the wire formats of Atomix messages. */
-@NullMarked
-package dev.portolan.control.atomix.wire;
-
-import org.jspecify.annotations.NullMarked;

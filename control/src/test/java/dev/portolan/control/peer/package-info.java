@@ -1,5 +1,0 @@
-/** Tests of the peer transport, with valid and misbehaving peers. */
-@NullMarked
-package dev.portolan.control.peer;
-
-import org.jspecify.annotations.NullMarked;

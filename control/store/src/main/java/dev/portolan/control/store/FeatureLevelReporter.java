@@ -1,0 +1,99 @@
+package dev.portolan.control.store;
+
+import dev.portolan.control.store.state.FeatureLevel;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.control.store.state.StoreCommand;
+import dev.portolan.model.resource.StoreException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * A startup task that reports the highest {@link FeatureLevel} this node supports. The last node to
+ * report raises the cluster's level to the lowest one reported, which completes a rolling upgrade.
+ */
+public final class FeatureLevelReporter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelReporter.class);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final CommandProposer proposer;
+    private final Supplier<FederationState> state;
+    private final String self;
+    private final Supplier<List<String>> nodes;
+    private final FeatureLevel supportedLevel;
+    private final Thread thread = Thread.ofVirtual().name("feature-level").unstarted(this::run);
+
+    /**
+     * @param nodes supplies the names of all control nodes
+     * @param supportedLevel the highest level that this version supports
+     */
+    public FeatureLevelReporter(
+            CommandProposer proposer,
+            Supplier<FederationState> state,
+            String self,
+            Supplier<List<String>> nodes,
+            FeatureLevel supportedLevel) {
+        this.proposer = proposer;
+        this.state = state;
+        this.self = self;
+        this.nodes = nodes;
+        this.supportedLevel = supportedLevel;
+    }
+
+    /** Starts reporting in the background, retrying until the report is committed. */
+    public void start() {
+        thread.start();
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+
+    /**
+     * Returns the next command to propose: first this node's report, then a raise of the level if
+     * possible. Returns empty when done.
+     */
+    Optional<StoreCommand> nextCommand() {
+        FederationState current = state.get();
+        if (!current.reportedLevel(self).equals(Optional.of(supportedLevel))) {
+            return Optional.of(new StoreCommand.ReportLevel(self, supportedLevel));
+        }
+        List<String> nodeNames = nodes.get();
+        List<FeatureLevel> reports =
+                nodeNames.stream().flatMap(node -> current.reportedLevel(node).stream()).toList();
+        return reports.stream()
+                .min(FeatureLevel::compareTo)
+                .filter(lowest ->
+                        reports.size() == nodeNames.size() && !current.level().includes(lowest))
+                .map(lowest -> new StoreCommand.RaiseLevel(lowest, nodeNames));
+    }
+
+    private void run() {
+        try {
+            boolean isDone = false;
+            while (!isDone) {
+                try {
+                    Optional<StoreCommand> command = nextCommand();
+                    command.ifPresent(proposer::propose);
+                    isDone = command.isEmpty();
+                } catch (StoreException e) {
+                    LOG.info(
+                            "node={} level={} reported=false cause=\"{}\"",
+                            self,
+                            supportedLevel,
+                            e.getMessage());
+                    Thread.sleep(RETRY_DELAY);
+                }
+            }
+            LOG.info("node={} level={} in_force={}", self, supportedLevel, state.get().level());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package dev.portolan.control.store;
+
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.control.store.state.StorageUsage;
+import dev.portolan.control.store.state.StorageUsage.Amount;
+import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceList;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceStore.Subscription;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchListener;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The store as API clients see it: it refuses writes that grow a namespace or the whole store
+ * beyond its limit. Deletes, shrinking updates, cluster-scoped objects and {@code portolan-system}
+ * are never refused.
+ *
+ * <p>As in etcd, the check runs before the write enters the log. It counts this node's writes in
+ * flight, so only concurrent writes on other nodes can overshoot a limit. Thread-safe.
+ */
+public final class QuotaStore implements ResourceStore {
+    /**
+     * The growth allowed during deletion, for a deletion timestamp or an entry in managedFields.
+     */
+    private static final int METADATA_BYTES = 1_024;
+
+    private final ResourceStore store;
+    private final Supplier<FederationState> states;
+    private final Amount namespaceLimit;
+    private final Amount storeLimit;
+
+    // guarded by this
+    private final Map<Namespace, Amount> inFlight = new HashMap<>();
+
+    /** Wraps {@code store}, whose newest local state {@code states} supplies. */
+    public QuotaStore(
+            ResourceStore store,
+            Supplier<FederationState> states,
+            Amount namespaceLimit,
+            Amount storeLimit) {
+        this.store = store;
+        this.states = states;
+        this.namespaceLimit = namespaceLimit;
+        this.storeLimit = storeLimit;
+    }
+
+    /**
+     * @throws StoreException with {@code QUOTA_EXCEEDED} if the transaction does not fit
+     */
+    @Override
+    public WriteOutcome write(List<Write> transaction) {
+        Map<Namespace, Amount> growth = new HashMap<>();
+        for (Write write : transaction) {
+            Amount amount = charge(write);
+            if (amount.bytes() > 0) {
+                growth.merge(write.key().namespace(), amount, Amount::plus);
+            }
+        }
+        reserve(growth);
+        try {
+            return store.write(transaction);
+        } finally {
+            release(growth);
+        }
+    }
+
+    /**
+     * Bounds the Placements that a namespace causes. Up to twice the limits, every plan is
+     * committed. Beyond that, plans that add a Placement or dependencies fail with {@code
+     * QUOTA_EXCEEDED}; existing workloads still scale and fail over.
+     */
+    public PlanCommitter limiting(PlanCommitter committer) {
+        return commit -> {
+            FederationState state = states.get();
+            Namespace namespace = commit.key().namespace();
+            boolean full =
+                    state.usage().in(namespace).bytes() > 2 * namespaceLimit.bytes()
+                            || state.usage().total().bytes() > 2 * storeLimit.bytes();
+            if (full
+                    && !isExempt(namespace)
+                    && dependencyCount(commit.placement())
+                            > state.get(commit.key())
+                                    .map(old -> dependencyCount(old.content()))
+                                    .orElse(-1)) {
+                throw new StoreException(
+                        StoreException.Reason.QUOTA_EXCEEDED,
+                        "namespace "
+                                + namespace
+                                + " or the store holds twice its storage limit; delete objects, or"
+                                + " raise the storage settings");
+            }
+            return committer.commit(commit);
+        };
+    }
+
+    private static int dependencyCount(Document placement) {
+        return placement.at("spec", "dependencies").size();
+    }
+
+    private static boolean isExempt(Namespace namespace) {
+        return namespace.isNone() || namespace.equals(Namespace.SYSTEM);
+    }
+
+    private Amount charge(Write write) {
+        if (isExempt(write.key().namespace())) {
+            return Amount.ZERO;
+        }
+        return switch (write) {
+            case Write.Delete _ -> Amount.ZERO;
+            case Write.Create create -> Amount.of(create.content());
+            case Write.Update update -> {
+                // Read through the store: the state holds Secrets encrypted, which changes their
+                // size.
+                Optional<StoredObject> before = store.get(update.key(), ReadConsistency.LOCAL);
+                Amount growth = Amount.growth(before, update.content());
+                yield growth.bytes() <= METADATA_BYTES
+                                && before.filter(old ->
+                                                advancesDeletion(old.content(), update.content()))
+                                        .isPresent()
+                        ? Amount.ZERO
+                        : growth;
+            }
+        };
+    }
+
+    /**
+     * Returns true if an update marks an object as deleted, or removes a finalizer of such an
+     * object.
+     */
+    private static boolean advancesDeletion(Document before, Document after) {
+        return after.has("metadata", "deletionTimestamp")
+                && (!before.has("metadata", "deletionTimestamp")
+                        || (after.at("metadata", "finalizers").size()
+                                        < before.at("metadata", "finalizers").size()
+                                && withoutManagedFields(after).memoryBytes()
+                                        < withoutManagedFields(before).memoryBytes()));
+    }
+
+    private static Document withoutManagedFields(Document object) {
+        return object.edit(root -> root.withObject("/metadata").remove("managedFields"));
+    }
+
+    private synchronized void reserve(Map<Namespace, Amount> growth) {
+        StorageUsage usage = states.get().usage();
+        growth.forEach((namespace, amount) ->
+                requireWithinLimit(
+                        "namespace " + namespace,
+                        "storage.namespace",
+                        usage.in(namespace).plus(inFlight.getOrDefault(namespace, Amount.ZERO)),
+                        amount,
+                        namespaceLimit));
+        requireWithinLimit(
+                "the store",
+                "storage.total",
+                inFlight.values().stream().reduce(usage.total(), Amount::plus),
+                growth.values().stream().reduce(Amount.ZERO, Amount::plus),
+                storeLimit);
+        growth.forEach((namespace, amount) -> inFlight.merge(namespace, amount, Amount::plus));
+    }
+
+    private synchronized void release(Map<Namespace, Amount> growth) {
+        growth.forEach((namespace, amount) ->
+                inFlight.computeIfPresent(
+                        namespace, (_, held) -> held.equals(amount) ? null : held.minus(amount)));
+    }
+
+    private static void requireWithinLimit(
+            String scope, String setting, Amount used, Amount added, Amount limit) {
+        if (added.objects() > 0 && used.objects() + added.objects() > limit.objects()) {
+            throw exceeded(
+                    "%s holds %d of %d objects".formatted(scope, used.objects(), limit.objects()),
+                    setting + ".objects");
+        }
+        if (added.bytes() > 0 && used.bytes() + added.bytes() > limit.bytes()) {
+            throw exceeded(
+                    "%s holds %d of %d bytes, and the request adds %d"
+                            .formatted(scope, used.bytes(), limit.bytes(), added.bytes()),
+                    setting + ".megabytes");
+        }
+    }
+
+    private static StoreException exceeded(String usage, String setting) {
+        return new StoreException(
+                StoreException.Reason.QUOTA_EXCEEDED,
+                "exceeded quota: "
+                        + usage
+                        + "; delete objects, or ask an administrator to raise "
+                        + setting);
+    }
+
+    @Override
+    public Revision revision() {
+        return store.revision();
+    }
+
+    @Override
+    public Optional<StoredObject> get(ResourceKey key, ReadConsistency level) {
+        return store.get(key, level);
+    }
+
+    @Override
+    public ResourceList list(ResourceType type, Namespace namespace, ReadConsistency level) {
+        return store.list(type, namespace, level);
+    }
+
+    @Override
+    public ResourceList listAt(ResourceType type, Namespace namespace, Revision revision) {
+        return store.listAt(type, namespace, revision);
+    }
+
+    @Override
+    public List<ResourceType> types() {
+        return store.types();
+    }
+
+    @Override
+    public Subscription watch(
+            List<ResourceType> types, Namespace namespace, Revision from, WatchListener listener) {
+        return store.watch(types, namespace, from, listener);
+    }
+}

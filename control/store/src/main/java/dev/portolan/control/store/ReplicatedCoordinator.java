@@ -1,0 +1,81 @@
+package dev.portolan.control.store;
+
+import dev.portolan.control.store.state.StoreCommand;
+import dev.portolan.control.store.state.StoreResult;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.LeaseStore;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The implementation of the coordination ports: placement commits, fencing epochs of volumes, and
+ * leases. Each change is one command in the log, and each read is linearizable.
+ */
+public final class ReplicatedCoordinator implements PlanCommitter, EpochStore, LeaseStore {
+    private final ReplicatedStore store;
+    private final CommandProposer proposer;
+
+    public ReplicatedCoordinator(ReplicatedStore store, CommandProposer proposer) {
+        this.store = store;
+        this.proposer = proposer;
+    }
+
+    @Override
+    public PlanCommitter.Outcome commit(Commit commit) {
+        return switch (proposer.propose(new StoreCommand.CommitPlan(commit))) {
+            case StoreResult.PlanResult planResult -> planResult.outcome();
+            case StoreResult other -> throw unexpected(other);
+        };
+    }
+
+    @Override
+    public Optional<Grant> current(GroupName group) {
+        return store.stateAt(ReadConsistency.LINEARIZABLE).grant(group);
+    }
+
+    @Override
+    public EpochStore.Outcome raise(
+            GroupName group,
+            Epoch expected,
+            ClusterName primary,
+            Generation floor,
+            String reason,
+            Term term) {
+        return switch (proposer.propose(
+                new StoreCommand.RaiseEpoch(group, expected, primary, floor, reason, term))) {
+            case StoreResult.EpochResult epochResult -> epochResult.outcome();
+            case StoreResult other -> throw unexpected(other);
+        };
+    }
+
+    @Override
+    public Lease acquire(String name, String holder, Duration ttl, Instant now) {
+        return switch (proposer.propose(new StoreCommand.AcquireLease(name, holder, ttl, now))) {
+            case StoreResult.LeaseResult leaseResult -> leaseResult.lease();
+            case StoreResult other -> throw unexpected(other);
+        };
+    }
+
+    @Override
+    public void release(String name, String holder) {
+        proposer.propose(new StoreCommand.ReleaseLease(name, holder));
+    }
+
+    @Override
+    public Optional<Lease> find(String name) {
+        return store.stateAt(ReadConsistency.LINEARIZABLE).lease(name);
+    }
+
+    private static IllegalStateException unexpected(StoreResult result) {
+        return new IllegalStateException("unexpected command result: " + result);
+    }
+}

@@ -1,0 +1,219 @@
+package dev.portolan.control.store.encryption;
+
+import dev.portolan.model.control.Leadership;
+import dev.portolan.model.control.NodeName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * Rotates encryption keys on a running cluster. Every node rereads its key file and reports its
+ * keys in {@link EncryptionStatus}. The leader activates a key that all nodes hold, and rewrites
+ * the Secrets that use another key or none. All writes are conditional, so that a deposed leader
+ * does no harm.
+ */
+public final class KeyRotationLoop implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyRotationLoop.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final int REWRITES_PER_STEP = 200;
+
+    private final ResourceStore rawStore;
+    private final SecretCipher cipher;
+    private final NodeName self;
+    private final Supplier<List<String>> nodes;
+    private final Leadership leadership;
+    private final InstantSource clock;
+    private final Thread thread = Thread.ofVirtual().name("key-rotation").unstarted(this::run);
+    private volatile boolean closed;
+
+    /**
+     * The key ID of each stored Secret, cached to avoid parsing all envelopes in every step.
+     * Confined to the loop's thread.
+     */
+    private Map<Revision, String> keyByRevision = Map.of();
+
+    /**
+     * @param rawStore the store that holds the envelopes
+     * @param nodes the names of all nodes of the control cluster
+     */
+    public KeyRotationLoop(
+            ResourceStore rawStore,
+            SecretCipher cipher,
+            NodeName self,
+            Supplier<List<String>> nodes,
+            Leadership leadership,
+            InstantSource clock) {
+        this.rawStore = rawStore;
+        this.cipher = cipher;
+        this.self = self;
+        this.nodes = nodes;
+        this.leadership = leadership;
+        this.clock = clock;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+    }
+
+    private void run() {
+        String lastFailure = "";
+        while (!closed) {
+            try {
+                Thread.sleep(INTERVAL);
+                step();
+                lastFailure = "";
+            } catch (InterruptedException e) {
+                return;
+            } catch (RuntimeException e) {
+                if (!closed && !e.toString().equals(lastFailure)) {
+                    LOG.warn("event=key_rotation_failed node={} reason=\"{}\"", self, e.toString());
+                }
+                lastFailure = e.toString();
+            }
+        }
+    }
+
+    void step() {
+        cipher.reload();
+        if (!rawStore.revision().isAfter(Revision.ZERO)) {
+            return;
+        }
+        Optional<SecretKeyset> keyset = cipher.keyset();
+        Optional<StoredObject> object = rawStore.get(EncryptionStatus.KEY, ReadConsistency.LOCAL);
+        if (object.isEmpty() && keyset.isEmpty()) {
+            return;
+        }
+        Document configMap = object.map(StoredObject::content).orElseGet(this::newConfigMap);
+        EncryptionStatus before = EncryptionStatus.of(configMap);
+        List<String> localKeys =
+                keyset.map(keys -> List.copyOf(keys.ciphers().keySet())).orElse(List.of());
+        EncryptionStatus after = before.withReport(self.value(), localKeys);
+        List<StoredObject> secrets = List.of();
+        if (leadership.leaderTerm().isPresent() && keyset.isPresent()) {
+            secrets = indexSecrets();
+            after =
+                    after.advance(
+                            keyset.get(),
+                            nodes.get(),
+                            List.copyOf(new TreeSet<>(keyByRevision.values())));
+        }
+        if (!after.equals(before) && !publish(object, after.writeTo(configMap))) {
+            return;
+        }
+        if (after.active().isPresent()) {
+            String active = after.active().get();
+            if (!localKeys.contains(active)) {
+                throw new EncryptionException(
+                        "the key file lacks the active key "
+                                + active
+                                + "; copy it from another node before this one restarts");
+            }
+            rewrite(secrets, active);
+        }
+    }
+
+    private List<StoredObject> indexSecrets() {
+        List<StoredObject> secrets =
+                rawStore.list(ResourceType.SECRETS, Namespace.NONE, ReadConsistency.LOCAL).items();
+        Map<Revision, String> keys = new HashMap<>();
+        for (StoredObject secret : secrets) {
+            String cachedKey = keyByRevision.get(secret.revision());
+            keys.put(
+                    secret.revision(),
+                    cachedKey != null
+                            ? cachedKey
+                            : SecretCipher.keyOf(secret).orElse(EncryptionStatus.PLAINTEXT));
+        }
+        keyByRevision = keys;
+        return secrets;
+    }
+
+    /** Returns false if another node wrote first; the next step tries again. */
+    private boolean publish(Optional<StoredObject> current, Document configMap) {
+        Write write =
+                current.map(object -> Write.update(object.key(), configMap, object.revision()))
+                        .orElseGet(() -> Write.create(EncryptionStatus.KEY, configMap));
+        return rawStore.write(write) instanceof WriteOutcome.Written;
+    }
+
+    /**
+     * Rewrites outdated Secrets. One that is refused does not hold up the others, and is reported
+     * at the end.
+     */
+    private void rewrite(List<StoredObject> secrets, String active) {
+        int rewritten = 0;
+        EncryptionException failure = null;
+        for (StoredObject secret : secrets) {
+            if (rewritten == REWRITES_PER_STEP || closed || leadership.leaderTerm().isEmpty()) {
+                break;
+            }
+            if (active.equals(keyByRevision.get(secret.revision()))) {
+                continue;
+            }
+            try {
+                Document envelope =
+                        cipher.encrypt(
+                                secret.key(),
+                                cipher.decrypt(secret).content(),
+                                Optional.of(active));
+                if (rawStore.write(Write.update(secret.key(), envelope, secret.revision()))
+                        instanceof WriteOutcome.Written) {
+                    rewritten++;
+                }
+            } catch (StoreException | EncryptionException e) {
+                failure =
+                        new EncryptionException(
+                                "cannot rewrite " + secret.key() + ": " + e.getMessage(), e);
+            }
+        }
+        if (rewritten > 0) {
+            LOG.info("event=secrets_reencrypted key={} count={}", active, rewritten);
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private Document newConfigMap() {
+        return Document.empty()
+                .edit(root ->
+                        root.put("apiVersion", "v1")
+                                .put("kind", "ConfigMap")
+                                .putObject("metadata")
+                                .put("name", EncryptionStatus.KEY.name())
+                                .put("namespace", Namespace.SYSTEM.name())
+                                .put("uid", UUID.randomUUID().toString())
+                                .put(
+                                        "creationTimestamp",
+                                        clock.instant()
+                                                .truncatedTo(ChronoUnit.SECONDS)
+                                                .toString()));
+    }
+}

@@ -1,0 +1,172 @@
+package dev.portolan.control.store.state;
+
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WriteOutcome;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The session table that deduplicates retried requests (Raft dissertation, section 6.3). Caches the
+ * last {@link RetentionLimits#requestsPerClient} results for each of the {@link
+ * RetentionLimits#clients} most recently used sessions. An older request may already have been
+ * applied, so it is refused with {@link StoreResult.RequestExpired}. Immutable.
+ *
+ * @param clients the sessions by name
+ * @param tick a logical clock that counts requests
+ * @param openedCount the number of sessions opened so far, which makes their names unique
+ */
+record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, long openedCount) {
+    static final ClientSessions EMPTY = new ClientSessions(PersistentSortedMap.empty(), 0, 0);
+
+    /** Results hold whole objects, so a limit on their number alone would allow 1.5 GiB. */
+    private static final long MAX_BYTES_PER_CLIENT = 16L << 20;
+
+    private static final Comparator<Session> BY_LAST_USE =
+            Comparator.comparingLong(Session::lastUsedTick);
+
+    /**
+     * One client's cached results.
+     *
+     * @param lastUsedTick the tick of the client's last request
+     * @param highestSequence the highest sequence number applied
+     * @param evictedSequence the sequence number up to which results are evicted; never decreases,
+     *     even if the limits grow
+     * @param bytes the memory of the objects in the results
+     */
+    record Session(
+            String name,
+            long lastUsedTick,
+            long highestSequence,
+            long evictedSequence,
+            SequenceWindow<StoreResult> results,
+            long bytes) {
+        Session(
+                String name,
+                long lastUsedTick,
+                long highestSequence,
+                long evictedSequence,
+                SequenceWindow<StoreResult> results) {
+            this(name, lastUsedTick, highestSequence, evictedSequence, results, bytesOf(results));
+        }
+
+        static Session empty(String name) {
+            return new Session(name, 0, 0, 0, SequenceWindow.empty());
+        }
+
+        Session with(long tick, long sequence, StoreResult result, int limit, long maxBytes) {
+            long newHighest = Math.max(highestSequence, sequence);
+            long evictedUpTo = Math.max(evictedSequence, newHighest - limit);
+            long retainedBytes = bytes + bytesOf(result);
+            SequenceWindow<StoreResult> retained = results.with(sequence, result);
+            while (retained.size() > 0
+                    && (retained.firstSequence() <= evictedUpTo || retainedBytes > maxBytes)) {
+                evictedUpTo = Math.max(evictedUpTo, retained.firstSequence());
+                retainedBytes -= bytesOf(retained.first().orElseThrow());
+                retained = retained.dropUpTo(retained.firstSequence());
+            }
+            return new Session(name, tick, newHighest, evictedUpTo, retained, retainedBytes);
+        }
+
+        private static long bytesOf(SequenceWindow<StoreResult> results) {
+            return results.values().stream().mapToLong(Session::bytesOf).sum();
+        }
+
+        private static long bytesOf(StoreResult result) {
+            if (!(result instanceof StoreResult.WriteResult writeResult)) {
+                return 0;
+            }
+            List<StoredObject> objects =
+                    switch (writeResult.outcome()) {
+                        case WriteOutcome.Written written -> written.objects();
+                        case WriteOutcome.AlreadyExists exists -> List.of(exists.existing());
+                        case WriteOutcome.Conflict conflict -> List.of(conflict.actual());
+                        case WriteOutcome.NotFound _ -> List.of();
+                    };
+            long sum = 0;
+            for (StoredObject object : objects) {
+                sum += object.content().memoryBytes();
+            }
+            return sum;
+        }
+
+        Session withoutResults() {
+            return new Session(
+                    name, lastUsedTick, highestSequence, highestSequence, SequenceWindow.empty());
+        }
+    }
+
+    boolean contains(String client) {
+        return clients.get(client).isPresent();
+    }
+
+    /**
+     * Returns the cached result of an applied request, {@link StoreResult.RequestExpired} if it is
+     * outside the deduplication window, or empty if it is new.
+     *
+     * @param requireSession true to refuse requests from clients without a session
+     */
+    Optional<StoreResult> find(RequestId id, boolean requireSession) {
+        Optional<Session> client = clients.get(id.client());
+        if (client.isEmpty()) {
+            return requireSession
+                    ? Optional.of(new StoreResult.RequestExpired(id))
+                    : Optional.empty();
+        }
+        return id.sequence() <= client.get().evictedSequence()
+                ? Optional.of(new StoreResult.RequestExpired(id))
+                : client.get().results().get(id.sequence());
+    }
+
+    ClientSessions with(
+            RequestId id, StoreResult result, RetentionLimits limits, FeatureLevel level) {
+        long maxBytes =
+                level.includes(FeatureLevel.BOUNDED_MEMORY) ? MAX_BYTES_PER_CLIENT : Long.MAX_VALUE;
+        Session before = clients.get(id.client()).orElseGet(() -> Session.empty(id.client()));
+        return with(
+                before.with(tick + 1, id.sequence(), result, limits.requestsPerClient(), maxBytes),
+                limits);
+    }
+
+    /** Adds a session with a name that has never been used. */
+    ClientSessions open(String label, RetentionLimits limits) {
+        String name = label + "#" + (openedCount + 1);
+        Session session = new Session(name, tick + 1, 0, 0, SequenceWindow.empty());
+        return new ClientSessions(clients, tick, openedCount + 1).with(session, limits);
+    }
+
+    /** Returns the name of the most recently used session. */
+    String mostRecentName() {
+        return Collections.max(clients.values(), BY_LAST_USE).name();
+    }
+
+    ClientSessions trimTo(RetentionLimits limits) {
+        PersistentSortedMap<String, Session> retained = clients;
+        while (retained.size() > limits.clients()) {
+            retained = retained.remove(Collections.min(retained.values(), BY_LAST_USE).name());
+        }
+        return retained.size() == clients.size()
+                ? this
+                : new ClientSessions(retained, tick, openedCount);
+    }
+
+    /**
+     * Returns the same sessions with all results evicted, and advances the counter for session
+     * names by {@code skippedIds}.
+     */
+    ClientSessions withoutResults(long skippedIds) {
+        PersistentSortedMap<String, Session> cleared = PersistentSortedMap.empty();
+        for (Session session : clients.values()) {
+            cleared = cleared.put(session.name(), session.withoutResults());
+        }
+        return new ClientSessions(cleared, tick, openedCount + skippedIds);
+    }
+
+    private ClientSessions with(Session session, RetentionLimits limits) {
+        return new ClientSessions(
+                        clients.put(session.name(), session), session.lastUsedTick(), openedCount)
+                .trimTo(limits);
+    }
+}

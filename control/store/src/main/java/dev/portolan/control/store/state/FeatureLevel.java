@@ -1,0 +1,68 @@
+package dev.portolan.control.store.state;
+
+/**
+ * What the state machine does and which commands it knows, as a number that only rises. A level is
+ * in force on all replicas from one entry of the log on, by {@link StoreCommand.RaiseLevel}, and
+ * not before every node has reported that its version can do it. What a level brings:
+ *
+ * <ol>
+ *   <li>everything that has no other number
+ *   <li>a request counts only if its client was opened by {@link StoreCommand.OpenSession}, so that
+ *       one whose client is forgotten can never take effect a second time
+ *   <li>a plan is committed only if the PlacementQuotas of its namespace have room for what it adds
+ *   <li>the watch history and the remembered results of requests are bounded by their size in
+ *       memory
+ *   <li>the watch history also counts the versions that its changes replaced
+ * </ol>
+ *
+ * <p>The quota check evaluates CEL, so a library upgrade that changes a result or a cost limit
+ * changes the state machine. See "Upgrade" in docs/guides/operating.md.
+ */
+public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
+    public static final FeatureLevel FIRST = new FeatureLevel(1);
+    public static final FeatureLevel CLIENT_SESSIONS = new FeatureLevel(2);
+    public static final FeatureLevel PLACEMENT_QUOTAS = new FeatureLevel(3);
+    public static final FeatureLevel BOUNDED_MEMORY = new FeatureLevel(4);
+    public static final FeatureLevel PREVIOUS_VERSIONS = new FeatureLevel(5);
+
+    /** The highest level that this version supports. */
+    public static final FeatureLevel NEWEST = PREVIOUS_VERSIONS;
+
+    public FeatureLevel {
+        if (value < 1) {
+            throw new IllegalArgumentException("a feature level must be at least 1, not " + value);
+        }
+    }
+
+    /** Returns true if this level is at least {@code other}. */
+    public boolean includes(FeatureLevel other) {
+        return value >= other.value;
+    }
+
+    /**
+     * Returns this level.
+     *
+     * @throws StateFormatException if this version does not support it
+     */
+    FeatureLevel requireSupported() {
+        if (!NEWEST.includes(this)) {
+            throw new StateFormatException(
+                    "the control cluster is at feature level "
+                            + value
+                            + ", but this version supports only up to "
+                            + NEWEST.value
+                            + ": start a newer version on this node");
+        }
+        return this;
+    }
+
+    @Override
+    public int compareTo(FeatureLevel other) {
+        return Integer.compare(value, other.value);
+    }
+
+    @Override
+    public String toString() {
+        return Integer.toString(value);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.portolan.control.store.state;
+
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Derives the initial state of a new control cluster from a backup. Clients and member clusters may
+ * have seen revisions, terms and session names issued after the backup, so these counters jump
+ * ahead to avoid reuse.
+ *
+ * <ul>
+ *   <li><b>Objects</b> keep their content. Their revisions jump with the state's, because a member
+ *       cluster never accepts a lower revision over a higher one.
+ *   <li><b>History</b> is cleared. Watches and reads at earlier revisions fail with {@code
+ *       EXPIRED}.
+ *   <li><b>The term</b> jumps past any leader elected since, so member clusters reject those
+ *       leaders. The new log must start at this term.
+ *   <li><b>Volume epochs</b> are kept and marked {@link Grant#restored}, and their leases are
+ *       deleted. Writing resumes only after the member clusters report the last writer. Raising the
+ *       epoch would make a primary discard its writes since its last generation.
+ *   <li><b>Other leases</b> are kept and expire normally.
+ *   <li><b>Sessions</b> are kept without results, so their old requests are refused. New sessions
+ *       get unused names.
+ *   <li><b>Reservations, limits and the feature level</b> are kept. Nodes report their levels
+ *       again.
+ * </ul>
+ */
+public final class RestoredState {
+    /**
+     * Larger than any plausible number of elections or node starts between a backup and its
+     * restore.
+     */
+    static final long COUNTER_JUMP = 1L << 20;
+
+    /** A period in which, on long-term average, fewer than {@link #COUNTER_JUMP} changes happen. */
+    private static final Duration AGE_PER_JUMP = Duration.ofMinutes(10);
+
+    /**
+     * The revision is also the DNS serial, which must increase by less than 2^31 at once (RFC
+     * 1982).
+     */
+    private static final long MAX_JUMPS = (1L << 30) / COUNTER_JUMP;
+
+    private RestoredState() {}
+
+    /**
+     * Returns the initial state for a restore.
+     *
+     * @param age the age of the backup; the revision jumps by 2^20 per started ten minutes, up to
+     *     2^30
+     */
+    public static FederationState from(FederationState backup, Duration age) {
+        long revisionJump =
+                Math.clamp(age.dividedBy(AGE_PER_JUMP) + 1, 1, MAX_JUMPS) * COUNTER_JUMP;
+        Revision newRevision = advance(backup.revision(), revisionJump);
+        Set<ResourceKey> volumeLeases =
+                backup.grants().values().stream()
+                        .map(grant -> VolumeGroup.leaseKey(grant.group()))
+                        .collect(Collectors.toSet());
+        List<Map.Entry<ResourceKey, StoredObject>> objects = new ArrayList<>(backup.size());
+        for (StoredObject object : backup.objects().values()) {
+            if (!volumeLeases.contains(object.key())) {
+                objects.add(Map.entry(object.key(), advance(object, revisionJump)));
+            }
+        }
+        PersistentSortedMap<GroupName, Grant> grants = PersistentSortedMap.empty();
+        for (Grant grant : backup.grants().values()) {
+            grants = grants.put(grant.group(), grant.restored());
+        }
+        return new FederationState(
+                newRevision,
+                new Term(backup.term().value() + COUNTER_JUMP),
+                PersistentSortedMap.ofAscending(objects),
+                WatchHistory.startingAt(newRevision),
+                backup.ledger(),
+                StorageUsage.of(objects.stream().map(Map.Entry::getValue).toList()),
+                grants,
+                backup.leases(),
+                backup.sessions().withoutResults(COUNTER_JUMP),
+                backup.config().withoutReports());
+    }
+
+    /**
+     * Returns the state without the old object versions that {@link #from} would drop anyway. A
+     * backup must not keep Secrets that were deleted, or have been encrypted since.
+     */
+    public static FederationState withoutOldVersions(FederationState state) {
+        return new FederationState(
+                state.revision(),
+                state.term(),
+                state.objects(),
+                WatchHistory.startingAt(state.revision()),
+                state.ledger(),
+                state.usage(),
+                state.grants(),
+                state.leases(),
+                state.sessions().withoutResults(0),
+                state.config());
+    }
+
+    private static StoredObject advance(StoredObject object, long jump) {
+        return new StoredObject(
+                object.key(), object.created(), advance(object.revision(), jump), object.content());
+    }
+
+    private static Revision advance(Revision revision, long jump) {
+        return new Revision(revision.value() + jump);
+    }
+}

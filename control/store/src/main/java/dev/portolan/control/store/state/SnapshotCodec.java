@@ -1,0 +1,337 @@
+package dev.portolan.control.store.state;
+
+import dev.portolan.model.control.LeaseStore.Lease;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.GroupName;
+
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The binary format of a {@link FederationState}. Equal states encode to identical bytes. Each
+ * object version is stored once and referenced by its revision.
+ *
+ * <p>Any change needs a new format version, and old versions must stay readable. All nodes at the
+ * same feature level can read each other's snapshots.
+ */
+public final class SnapshotCodec {
+    /** The first format, without feature levels, limits, or the evicted sequence of sessions. */
+    private static final int FORMAT_1 = 1;
+
+    private static final int FORMAT = 2;
+
+    private SnapshotCodec() {}
+
+    public static byte[] encode(FederationState state) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        write(state, bytes);
+        return bytes.toByteArray();
+    }
+
+    /**
+     * Streams a state to {@code target}.
+     *
+     * @throws java.io.UncheckedIOException if writing fails
+     */
+    public static void write(FederationState state, OutputStream target) {
+        BinaryWriter out = new BinaryWriter(target);
+        out.writeTag(FORMAT);
+        writeConfig(out, state.config());
+        out.writeNumber(state.revision().value());
+        out.writeNumber(state.term().value());
+        out.writeNumber(state.compactedRevision().value());
+        writeVersions(out, state);
+        out.writeNumber(state.objects().size());
+        state.objects().values().forEach(object -> out.writeNumber(object.revision().value()));
+        writeHistory(out, state.history().events());
+        out.writeNumber(state.grants().size());
+        state.grants().values().forEach(grant -> ResultCodec.write(out, grant));
+        out.writeNumber(state.leases().size());
+        state.leases().values().forEach(lease -> ResultCodec.write(out, lease));
+        writeSessions(out, state.sessions());
+    }
+
+    /**
+     * Decodes a state.
+     *
+     * @throws StateFormatException if the data is malformed or in an unsupported format
+     */
+    public static FederationState decode(byte[] bytes) {
+        return read(new BinaryReader(bytes));
+    }
+
+    /**
+     * Reads a state from a stream.
+     *
+     * @throws StateFormatException if the data is malformed or in an unsupported format
+     * @throws java.io.UncheckedIOException if reading fails
+     */
+    public static FederationState read(InputStream source) {
+        return read(new BinaryReader(source));
+    }
+
+    private static FederationState read(BinaryReader in) {
+        int format = in.readTag();
+        if (format < FORMAT_1 || format > FORMAT) {
+            throw new StateFormatException(
+                    "a snapshot has format "
+                            + format
+                            + ", this version reads "
+                            + FORMAT_1
+                            + " to "
+                            + FORMAT);
+        }
+        StateMachineConfig config =
+                format == FORMAT_1
+                        ? StateMachineConfig.initial(RetentionLimits.INITIAL)
+                        : readConfig(in);
+        Revision revision = new Revision(in.readLong());
+        Term term = new Term(in.readLong());
+        Revision compactedRevision = new Revision(in.readLong());
+        Map<Revision, StoredObject> versions = readVersions(in);
+        PersistentSortedMap<ResourceKey, StoredObject> objects = readObjects(in, versions);
+        CapacityLedger ledger = CapacityLedger.EMPTY;
+        for (StoredObject object : objects.values()) {
+            ledger = ledger.with(object.key(), object);
+        }
+        WatchHistory history = readHistory(in, versions, compactedRevision, config.limits());
+        PersistentSortedMap<GroupName, Grant> grants = readGrants(in);
+        PersistentSortedMap<String, Lease> leases = readLeases(in);
+        ClientSessions sessions = readSessions(in, versions, format);
+        in.expectEnd();
+        return new FederationState(
+                revision,
+                term,
+                objects,
+                history,
+                ledger,
+                StorageUsage.of(objects.values()),
+                grants,
+                leases,
+                sessions,
+                config);
+    }
+
+    private static void writeConfig(BinaryWriter out, StateMachineConfig config) {
+        out.writeNumber(config.level().value());
+        CommandCodec.encodeLimits(out, config.limits());
+        out.writeNumber(config.reports().size());
+        config.reports()
+                .visitFrom(
+                        "",
+                        (node, level) -> {
+                            out.writeString(node);
+                            out.writeNumber(level.value());
+                            return true;
+                        });
+    }
+
+    private static StateMachineConfig readConfig(BinaryReader in) {
+        FeatureLevel level = new FeatureLevel(in.readInt()).requireSupported();
+        RetentionLimits limits = CommandCodec.decodeLimits(in);
+        PersistentSortedMap<String, FeatureLevel> reports = PersistentSortedMap.empty();
+        int count = in.readCount();
+        for (int i = 0; i < count; i++) {
+            reports = reports.put(in.readString(), new FeatureLevel(in.readInt()));
+        }
+        return new StateMachineConfig(level, reports, limits);
+    }
+
+    private static void writeVersions(BinaryWriter out, FederationState state) {
+        TreeMap<Revision, StoredObject> versions = new TreeMap<>();
+        state.objects().values().forEach(object -> versions.put(object.revision(), object));
+        for (WatchEvent event : state.history().events()) {
+            versions.put(event.object().revision(), event.object());
+            event.previous().ifPresent(object -> versions.put(object.revision(), object));
+        }
+        for (ClientSessions.Session session : state.sessions().clients().values()) {
+            for (StoreResult result : session.results().values()) {
+                ResultCodec.referencedObjects(result)
+                        .forEach(object -> versions.put(object.revision(), object));
+            }
+        }
+        out.writeNumber(versions.size());
+        versions.values()
+                .forEach(object -> {
+                    out.writeKey(object.key());
+                    out.writeNumber(object.created().value());
+                    out.writeNumber(object.revision().value());
+                    out.writeBytes(object.content().toBytes());
+                });
+    }
+
+    private static Map<Revision, StoredObject> readVersions(BinaryReader in) {
+        Map<Revision, StoredObject> versions = new HashMap<>();
+        int count = in.readCount();
+        for (int i = 0; i < count; i++) {
+            StoredObject object =
+                    new StoredObject(
+                            in.readKey(),
+                            new Revision(in.readLong()),
+                            new Revision(in.readLong()),
+                            Document.packed(in.readBytes()));
+            versions.put(object.revision(), object);
+        }
+        return versions;
+    }
+
+    private static PersistentSortedMap<ResourceKey, StoredObject> readObjects(
+            BinaryReader in, Map<Revision, StoredObject> versions) {
+        List<Map.Entry<ResourceKey, StoredObject>> objects = new ArrayList<>();
+        int count = in.readCount();
+        for (int i = 0; i < count; i++) {
+            StoredObject object = requireVersion(versions, new Revision(in.readLong()));
+            objects.add(Map.entry(object.key(), object));
+        }
+        try {
+            return PersistentSortedMap.ofAscending(objects);
+        } catch (IllegalArgumentException e) {
+            throw new StateFormatException("the snapshot's objects are not sorted by key", e);
+        }
+    }
+
+    private static void writeHistory(BinaryWriter out, List<WatchEvent> events) {
+        out.writeNumber(events.size());
+        events.forEach(event -> {
+            out.writeTag(tag(event.type()));
+            out.writeNumber(event.revision().value());
+            out.writeNumber(event.object().revision().value());
+            out.writeOptional(
+                    event.previous(), object -> out.writeNumber(object.revision().value()));
+        });
+    }
+
+    private static WatchHistory readHistory(
+            BinaryReader in,
+            Map<Revision, StoredObject> versions,
+            Revision compactedRevision,
+            RetentionLimits limits) {
+        WatchHistory history = WatchHistory.startingAt(compactedRevision);
+        int count = in.readCount();
+        for (int i = 0; i < count; i++) {
+            WatchEvent.Type type = eventType(in.readTag());
+            Revision revision = new Revision(in.readLong());
+            StoredObject object = requireVersion(versions, new Revision(in.readLong()));
+            Optional<StoredObject> previous =
+                    in.readOptional(() -> requireVersion(versions, new Revision(in.readLong())));
+            history = history.append(new WatchEvent(type, revision, object, previous), limits);
+        }
+        return history;
+    }
+
+    private static PersistentSortedMap<GroupName, Grant> readGrants(BinaryReader in) {
+        PersistentSortedMap<GroupName, Grant> grants = PersistentSortedMap.empty();
+        int count = in.readCount();
+        for (int i = 0; i < count; i++) {
+            Grant grant = ResultCodec.readGrant(in);
+            grants = grants.put(grant.group(), grant);
+        }
+        return grants;
+    }
+
+    private static PersistentSortedMap<String, Lease> readLeases(BinaryReader in) {
+        PersistentSortedMap<String, Lease> leases = PersistentSortedMap.empty();
+        int count = in.readCount();
+        for (int i = 0; i < count; i++) {
+            Lease lease = ResultCodec.readLease(in);
+            leases = leases.put(lease.name(), lease);
+        }
+        return leases;
+    }
+
+    private static void writeSessions(BinaryWriter out, ClientSessions sessions) {
+        out.writeNumber(sessions.tick());
+        out.writeNumber(sessions.openedCount());
+        out.writeNumber(sessions.clients().size());
+        sessions.clients()
+                .values()
+                .forEach(session -> {
+                    out.writeString(session.name());
+                    out.writeNumber(session.lastUsedTick());
+                    out.writeNumber(session.highestSequence());
+                    out.writeNumber(session.evictedSequence());
+                    out.writeNumber(session.results().size());
+                    session.results()
+                            .visitAfter(
+                                    0,
+                                    (result, sequence) -> {
+                                        out.writeNumber(sequence);
+                                        ResultCodec.write(out, result);
+                                    });
+                });
+    }
+
+    private static ClientSessions readSessions(
+            BinaryReader in, Map<Revision, StoredObject> versions, int format) {
+        long tick = in.readLong();
+        long openedCount = format == FORMAT_1 ? 0 : in.readLong();
+        PersistentSortedMap<String, ClientSessions.Session> clients = PersistentSortedMap.empty();
+        int count = in.readCount();
+        for (int i = 0; i < count; i++) {
+            String name = in.readString();
+            long lastUsedTick = in.readLong();
+            long highestSequence = in.readLong();
+            long evictedSequence =
+                    format == FORMAT_1
+                            ? Math.max(
+                                    0,
+                                    highestSequence - RetentionLimits.INITIAL.requestsPerClient())
+                            : in.readLong();
+            SequenceWindow<StoreResult> results = SequenceWindow.empty();
+            int resultCount = in.readCount();
+            for (int j = 0; j < resultCount; j++) {
+                results =
+                        results.with(
+                                in.readLong(),
+                                ResultCodec.read(
+                                        in, revision -> requireVersion(versions, revision)));
+            }
+            clients =
+                    clients.put(
+                            name,
+                            new ClientSessions.Session(
+                                    name, lastUsedTick, highestSequence, evictedSequence, results));
+        }
+        return new ClientSessions(clients, tick, openedCount);
+    }
+
+    private static StoredObject requireVersion(
+            Map<Revision, StoredObject> versions, Revision revision) {
+        StoredObject object = versions.get(revision);
+        if (object == null) {
+            throw new StateFormatException(
+                    "the snapshot refers to a missing object at revision " + revision);
+        }
+        return object;
+    }
+
+    private static int tag(WatchEvent.Type type) {
+        return switch (type) {
+            case ADDED -> 1;
+            case MODIFIED -> 2;
+            case DELETED -> 3;
+        };
+    }
+
+    private static WatchEvent.Type eventType(int tag) {
+        return switch (tag) {
+            case 1 -> WatchEvent.Type.ADDED;
+            case 2 -> WatchEvent.Type.MODIFIED;
+            case 3 -> WatchEvent.Type.DELETED;
+            default -> throw new StateFormatException("unknown watch event tag " + tag);
+        };
+    }
+}

@@ -1,0 +1,81 @@
+package dev.portolan.control.store.state;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.StoredObject;
+
+import java.util.Optional;
+
+/**
+ * The objects and bytes in the store and in each namespace. Derived from the objects, never stored.
+ * Immutable.
+ */
+public final class StorageUsage {
+    static final StorageUsage EMPTY = new StorageUsage(Amount.ZERO, PersistentSortedMap.empty());
+
+    /** The memory of an object's key and of its entries in the store's and the loops' indexes. */
+    private static final int BYTES_PER_OBJECT = 512;
+
+    /** A number of objects and their memory. May be negative when it represents a difference. */
+    public record Amount(long objects, long bytes) {
+        public static final Amount ZERO = new Amount(0, 0);
+
+        /** Returns the amount that one object counts for. */
+        public static Amount of(Document content) {
+            return new Amount(1, BYTES_PER_OBJECT + content.memoryBytes());
+        }
+
+        /** Returns the difference that storing {@code content} in place of {@code before} makes. */
+        public static Amount growth(Optional<StoredObject> before, Document content) {
+            return of(content).minus(before.map(old -> of(old.content())).orElse(ZERO));
+        }
+
+        public Amount plus(Amount other) {
+            return new Amount(objects + other.objects, bytes + other.bytes);
+        }
+
+        public Amount minus(Amount other) {
+            return new Amount(objects - other.objects, bytes - other.bytes);
+        }
+    }
+
+    private final Amount total;
+    private final PersistentSortedMap<Namespace, Amount> byNamespace;
+
+    private StorageUsage(Amount total, PersistentSortedMap<Namespace, Amount> byNamespace) {
+        this.total = total;
+        this.byNamespace = byNamespace;
+    }
+
+    static StorageUsage of(Iterable<StoredObject> objects) {
+        StorageUsage usage = EMPTY;
+        for (StoredObject object : objects) {
+            usage = usage.plus(object.key().namespace(), Amount.of(object.content()));
+        }
+        return usage;
+    }
+
+    public Amount total() {
+        return total;
+    }
+
+    public Amount in(Namespace namespace) {
+        return byNamespace.get(namespace).orElse(Amount.ZERO);
+    }
+
+    StorageUsage plus(Namespace namespace, Amount change) {
+        if (change.equals(Amount.ZERO)) {
+            return this;
+        }
+        Amount sum = in(namespace).plus(change);
+        return new StorageUsage(
+                total.plus(change),
+                sum.objects() == 0
+                        ? byNamespace.remove(namespace)
+                        : byNamespace.put(namespace, sum));
+    }
+
+    StorageUsage without(StoredObject object) {
+        return plus(object.key().namespace(), Amount.ZERO.minus(Amount.of(object.content())));
+    }
+}

@@ -1,0 +1,126 @@
+package dev.portolan.control.store.state;
+
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.WatchEvent;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The newest changes, within {@link RetentionLimits#historyChanges} and {@link
+ * RetentionLimits#historyBytes}. Immutable.
+ *
+ * @param changes by their revisions
+ * @param compactedRevision changes after this revision are all known
+ * @param bytes about how much the changes' objects take
+ * @param memoryBytes the same by {@code Document.memoryBytes}
+ * @param retainedBytes as {@code memoryBytes}, with the larger of each change's two versions
+ */
+record WatchHistory(
+        SequenceWindow<Change> changes,
+        Revision compactedRevision,
+        long bytes,
+        long memoryBytes,
+        long retainedBytes) {
+    private static final int EVENT_OVERHEAD_BYTES = 256;
+
+    static final WatchHistory EMPTY = startingAt(Revision.ZERO);
+
+    /**
+     * An event with a copy of its revision and sizes. Eviction reads only these, which avoids CPU
+     * cache misses on the old event.
+     */
+    record Change(
+            WatchEvent event, long revision, long weight, long memoryBytes, long retainedBytes) {
+        static Change of(WatchEvent event) {
+            long current = event.object().content().memoryBytes();
+            long previous = event.previous().orElse(event.object()).content().memoryBytes();
+            return new Change(
+                    event,
+                    event.revision().value(),
+                    EVENT_OVERHEAD_BYTES + event.object().content().weight(),
+                    EVENT_OVERHEAD_BYTES + current,
+                    EVENT_OVERHEAD_BYTES + Math.max(current, previous));
+        }
+    }
+
+    /** Returns an empty history that starts after the given revision. */
+    static WatchHistory startingAt(Revision compactedRevision) {
+        return new WatchHistory(SequenceWindow.empty(), compactedRevision, 0, 0, 0);
+    }
+
+    /** Adds a change and evicts the oldest changes that exceed the limits. */
+    WatchHistory append(WatchEvent event, RetentionLimits limits) {
+        Change change = Change.of(event);
+        return new WatchHistory(
+                        changes.with(change.revision(), change),
+                        compactedRevision,
+                        bytes + change.weight(),
+                        memoryBytes + change.memoryBytes(),
+                        retainedBytes + change.retainedBytes())
+                .trimTo(limits);
+    }
+
+    /**
+     * Adds a change, and also bounds the memory once {@link FeatureLevel#BOUNDED_MEMORY} is active.
+     */
+    WatchHistory append(WatchEvent event, StateMachineConfig config) {
+        RetentionLimits limits = config.limits();
+        WatchHistory next = append(event, limits);
+        long maxRetainedBytes =
+                config.level().includes(FeatureLevel.PREVIOUS_VERSIONS)
+                        ? limits.historyBytes()
+                        : Long.MAX_VALUE;
+        return config.level().includes(FeatureLevel.BOUNDED_MEMORY)
+                ? next.trimTo(limits, limits.historyBytes(), maxRetainedBytes)
+                : next;
+    }
+
+    WatchHistory trimTo(RetentionLimits limits) {
+        return trimTo(limits, Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    private WatchHistory trimTo(
+            RetentionLimits limits, long maxMemoryBytes, long maxRetainedBytes) {
+        long retainedLeft = retainedBytes;
+        long retainedMemoryBytes = memoryBytes;
+        SequenceWindow<Change> retained = changes;
+        long compactedUpTo = compactedRevision.value();
+        long retainedBytes = bytes;
+        while (retained.size() > limits.historyChanges()
+                || ((retainedBytes > limits.historyBytes()
+                                || retainedMemoryBytes > maxMemoryBytes
+                                || retainedLeft > maxRetainedBytes)
+                        && retained.size() > 1)) {
+            Change oldest = retained.first().orElseThrow();
+            retained = retained.dropUpTo(oldest.revision());
+            compactedUpTo = oldest.revision();
+            retainedBytes -= oldest.weight();
+            retainedMemoryBytes -= oldest.memoryBytes();
+            retainedLeft -= oldest.retainedBytes();
+        }
+        return retained.size() == changes.size()
+                ? this
+                : new WatchHistory(
+                        retained,
+                        new Revision(compactedUpTo),
+                        retainedBytes,
+                        retainedMemoryBytes,
+                        retainedLeft);
+    }
+
+    boolean covers(Revision from) {
+        return from.compareTo(compactedRevision) >= 0;
+    }
+
+    List<WatchEvent> eventsAfter(Revision from) {
+        List<WatchEvent> events = new ArrayList<>();
+        changes.visitAfter(from.value(), (change, revision) -> events.add(change.event()));
+        return events;
+    }
+
+    /** Returns all retained events, oldest first. */
+    List<WatchEvent> events() {
+        return eventsAfter(Revision.ZERO);
+    }
+}

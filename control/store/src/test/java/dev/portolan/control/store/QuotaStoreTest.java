@@ -1,0 +1,123 @@
+package dev.portolan.control.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.control.store.state.StorageUsage.Amount;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Optional;
+
+final class QuotaStoreTest {
+    private final InMemoryStore unlimitedStore = new InMemoryStore();
+    private final QuotaStore store =
+            new QuotaStore(
+                    unlimitedStore,
+                    () -> unlimitedStore.stateAt(ReadConsistency.LOCAL),
+                    new Amount(2, 10_000),
+                    new Amount(100, 15_000));
+
+    @Test
+    void aFullNamespaceRefusesObjectsUntilOneIsDeleted() {
+        create("shop", "a", 0);
+        create("shop", "b", 0);
+
+        assertThatThrownBy(() -> create("shop", "c", 0))
+                .hasMessageContainingAll(
+                        "namespace shop holds 2 of 2", "storage.namespace.objects");
+        create("other", "a", 0);
+        store.write(new Write.Delete(key("shop", "a"), Optional.empty()));
+        create("shop", "c", 0);
+    }
+
+    @Test
+    void aFullStoreStillAcceptsSystemObjects() {
+        create("shop", "a", 8_000);
+
+        assertThatThrownBy(() -> update(content(11_000)))
+                .hasMessageContaining("storage.namespace.megabytes");
+        assertThatThrownBy(() -> create("other", "a", 8_000))
+                .hasMessageContaining("storage.total.megabytes");
+        create("portolan-system", "credentials", 20_000);
+    }
+
+    @Test
+    void deletionAndShrinkingWorkAboveTheLimit() {
+        Document withFinalizers =
+                content(30_000)
+                        .edit(root ->
+                                root.withObject("/metadata")
+                                        .putArray("finalizers")
+                                        .add("a")
+                                        .add("b"));
+        unlimitedStore.write(Write.create(key("shop", "a"), withFinalizers));
+        Document terminating =
+                withFinalizers.edit(root ->
+                        root.withObject("/metadata")
+                                .put("deletionTimestamp", "2026-01-01T00:00:00Z"));
+
+        update(terminating);
+        assertThatThrownBy(() -> update(terminating.edit(root -> root.put("more", 1))))
+                .hasMessageContaining("exceeded quota");
+        update(
+                terminating.edit(root ->
+                        root.withObject("/metadata")
+                                .put("managedFields", "x".repeat(200))
+                                .putArray("finalizers")
+                                .add("a")));
+        update(content(20_000));
+    }
+
+    @Test
+    void farAboveTheLimitOnlyExistingPlacementsChange() {
+        var committed = new PlanCommitter.Committed(Revision.ZERO);
+        PlanCommitter committer = store.limiting(_ -> committed);
+        var placement = new ResourceKey(ResourceType.PLACEMENTS, Namespace.of("shop"), "a");
+        var commit =
+                new PlanCommitter.Commit(
+                        placement,
+                        content(100),
+                        Optional.empty(),
+                        key("shop", "a"),
+                        Revision.ZERO,
+                        new Term(1));
+        unlimitedStore.write(Write.create(key("shop", "a"), content(12_000)));
+        assertThat(committer.commit(commit)).isEqualTo(committed);
+
+        unlimitedStore.write(Write.create(key("shop", "b"), content(12_000)));
+        assertThatThrownBy(() -> committer.commit(commit))
+                .hasMessageContaining("twice its storage limit");
+
+        unlimitedStore.write(Write.create(placement, content(0)));
+        assertThat(committer.commit(commit)).isEqualTo(committed);
+    }
+
+    private void create(String namespace, String name, int bytes) {
+        assertThat(store.write(Write.create(key(namespace, name), content(bytes))))
+                .isInstanceOf(WriteOutcome.Written.class);
+    }
+
+    private void update(Document content) {
+        assertThat(store.write(new Write.Update(key("shop", "a"), content, Optional.empty())))
+                .isInstanceOf(WriteOutcome.Written.class);
+    }
+
+    private static Document content(int bytes) {
+        return Document.empty().edit(root -> root.put("data", "x".repeat(bytes)));
+    }
+
+    private static ResourceKey key(String namespace, String name) {
+        return new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.of(namespace), name);
+    }
+}
