@@ -26,7 +26,7 @@ api:
 grpc:
   listen: 0.0.0.0:8444
 fairness:                           # each user's share of this node; see docs/reference/limits.md
-  cpuPercent: 5                     # average CPU use, as a percentage of all cores
+  cpuPercent: 3                     # average CPU use, as a percentage of all cores
   cpuBurst: 10s                     # CPU time that a user can save up
   watches: 500
 dns:

@@ -142,7 +142,7 @@ public record PortolanConfig(
      * @param watches the maximum number of concurrent watches of a user
      */
     public record Fairness(int cpuPercent, Duration cpuBurst, int watches) {
-        public static final Fairness DEFAULT = new Fairness(5, Duration.ofSeconds(10), 500);
+        public static final Fairness DEFAULT = new Fairness(3, Duration.ofSeconds(10), 500);
     }
 
     /**

@@ -26,7 +26,7 @@ public final class RequestCost {
     private static final long NANOS_PER_WRITE = 5_000_000;
 
     /** Deliberately high, because a large log entry delays all other writes. */
-    private static final long NANOS_PER_STORED_BYTE = 500;
+    private static final long NANOS_PER_STORED_BYTE = 1_000;
 
     /**
      * Caps the charge for waiting on a shared thread. Longer waits are probably caused by other

@@ -12,7 +12,7 @@ import java.time.Duration;
  */
 public record UserLimits(
         Duration cpuPerSecond, Duration cpuBurst, int maxWatches, Duration maxWait) {
-    public static final UserLimits DEFAULT = of(5, Duration.ofSeconds(10), 500);
+    public static final UserLimits DEFAULT = of(3, Duration.ofSeconds(10), 500);
 
     private static final int PEAK_RATE_FACTOR = 3;
     private static final int PEAK_BURST_DIVISOR = 20;
