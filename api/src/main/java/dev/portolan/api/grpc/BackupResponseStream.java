@@ -77,7 +77,7 @@ final class BackupResponseStream extends OutputStream {
             sendChunk();
         }
         acquireSendPermits(MAX_CHUNKS_IN_FLIGHT);
-        context.runOnContext(unused -> {
+        context.runOnContext(_ -> {
             if (!cancelled) {
                 call.response().end();
             }
@@ -91,7 +91,7 @@ final class BackupResponseStream extends OutputStream {
                         .setPart(ByteString.copyFrom(chunk, 0, chunkLength))
                         .build();
         chunkLength = 0;
-        context.runOnContext(unused -> {
+        context.runOnContext(_ -> {
             if (cancelled) {
                 sendPermits.release();
             } else {

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
  *
  * @param code a {@link ResponseCode}
  * @param flags the bits defined in {@link HeaderFlags}; RD and CD are copied from the query unless
- *     {@link #with(int, boolean)} overrides them
+ *     {@link #withFlag(int, boolean)} overrides them
  * @param audience the clients that may receive this reply
  * @param options the EDNS options, sent only if the query used EDNS
  * @param source the name of the plugin that created the reply, for metrics and logs

@@ -3,10 +3,11 @@ package dev.portolan.members.connect;
 import java.util.Optional;
 
 /**
- * What opens a member's API: a bearer token, a client certificate with its key, or a user's name
- * and password, and the authority that signed the server's certificate. All PEM.
+ * The credentials for a member cluster's API server: a bearer token, a client certificate, or a
+ * user name and password.
  *
- * @param caCertificate empty where the system's authorities are to be trusted
+ * @param caCertificate the server's certificate authority in PEM; empty to use the system trust
+ *     store
  * @param serverName the name in the server's certificate; empty for the endpoint's host
  */
 public record MemberCredentials(

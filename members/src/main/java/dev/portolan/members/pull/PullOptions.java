@@ -8,7 +8,7 @@ import java.net.URI;
 import java.util.List;
 
 /**
- * The two sides that an agent in pull mode connects.
+ * The endpoints between which a pull-mode agent opens tunnels.
  *
  * @param controlNodes the API URLs of the control nodes, or of a TCP load balancer before them
  * @param controlCaCertificate the control cluster's certificate authority, PEM; empty for the

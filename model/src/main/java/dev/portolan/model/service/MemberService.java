@@ -23,7 +23,7 @@ public record MemberService(Namespace namespace, Spec spec) {
     /**
      * The Service as the member reports it.
      *
-     * @param headless whether its {@code clusterIP} is {@code None}
+     * @param headless whether the Service has no cluster IP
      * @param clusterIps the virtual IPs inside the member; empty if headless
      * @param importIps the IPs of the derived Service that imports it into this member ({@code
      *     ServiceImport.spec.ips} there)

@@ -335,10 +335,10 @@ final class LeaderRole {
         return follower.member.isVoter() && follower.sentSequence <= readSequence;
     }
 
-    private boolean isFaster(FollowerProgress follower, FollowerProgress other, long now) {
-        boolean isInactive = now - follower.lastContactAt >= 2 * heartbeatIntervalNanos;
-        return isInactive == now - other.lastContactAt >= 2 * heartbeatIntervalNanos
-                ? follower.appendLatencyNanos() < other.appendLatencyNanos()
+    private boolean isFaster(FollowerProgress first, FollowerProgress second, long now) {
+        boolean isInactive = now - first.lastContactAt >= 2 * heartbeatIntervalNanos;
+        return isInactive == now - second.lastContactAt >= 2 * heartbeatIntervalNanos
+                ? first.appendLatencyNanos() < second.appendLatencyNanos()
                 : !isInactive;
     }
 

@@ -41,7 +41,7 @@ public record NodeCredentials(
     }
 
     /**
-     * Reads PEM files (RFC 7468), whenever it is asked.
+     * Returns a source that rereads the PEM files (RFC 7468) on every call.
      *
      * @param key not encrypted
      */

@@ -1,14 +1,14 @@
 package dev.portolan.control.store.state;
 
 /**
- * What the state machine does and which commands it knows, as a number that only rises. A level is
- * in force on all replicas from one entry of the log on, by {@link StoreCommand.RaiseLevel}, and
- * not before every node has reported that its version can do it. What a level brings:
+ * The version of the state machine's behavior, which only increases. {@link
+ * StoreCommand.RaiseLevel} activates a level on all replicas at the same log entry, once every node
+ * has reported support for it. The levels are:
  *
  * <ol>
- *   <li>everything that has no other number
- *   <li>a request counts only if its client was opened by {@link StoreCommand.OpenSession}, so that
- *       one whose client is forgotten can never take effect a second time
+ *   <li>the baseline
+ *   <li>requests need a session from {@link StoreCommand.OpenSession}, so that a request of an
+ *       evicted client cannot be applied twice
  *   <li>a plan is committed only if the PlacementQuotas of its namespace have room for what it adds
  *   <li>the watch history and the remembered results of requests are bounded by their size in
  *       memory

@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The newest changes, within {@link RetentionLimits#historyChanges} and {@link
- * RetentionLimits#historyBytes}. Immutable.
+ * The recent changes that serve watches and reads at past revisions, bounded by {@link
+ * RetentionLimits#historyChanges} and {@link RetentionLimits#historyBytes}. Immutable.
  *
- * @param changes by their revisions
- * @param compactedRevision changes after this revision are all known
- * @param bytes about how much the changes' objects take
+ * @param changes the changes, keyed by revision
+ * @param compactedRevision the revision after which all changes are retained
+ * @param bytes the approximate size of the changed objects
  * @param memoryBytes the same by {@code Document.memoryBytes}
  * @param retainedBytes as {@code memoryBytes}, with the larger of each change's two versions
  */
