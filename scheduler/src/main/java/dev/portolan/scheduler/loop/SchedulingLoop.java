@@ -154,7 +154,11 @@ public final class SchedulingLoop {
                 workloads.pluginResponses().onResponse(responded, now);
                 workQueue.addAll(List.of(responded.placement()));
             }
-            case SchedulingInput.WriteFailed failed -> retryWithBackoff(failed.placement(), now);
+            case SchedulingInput.WriteFailed failed -> {
+// ExpiringObjects retries the deletion of a template if it is still expired.
+// The work queue would take it for an orphaned Placement and delete it.
+if (failed.key().type().equals(ResourceType.PLACEMENTS)) { retryWithBackoff(failed.key(), now); }
+}
         }
     }
 

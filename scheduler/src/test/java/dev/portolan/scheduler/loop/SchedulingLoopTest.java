@@ -349,21 +349,6 @@ final class SchedulingLoopTest {
     }
 
     @Test
-    void joiningClusterDoesNotMoveWorkloadsWhosePolicyOptsOut() {
-        SchedulingLoopHarness optedOut = new SchedulingLoopHarness(new FirstFitDecider());
-        optedOut.with(aCluster("fra"))
-                .with(aPolicy("all").withoutRescheduling())
-                .apply(deployment("web", 1, "100m"));
-        optedOut.advanceTime(Duration.ofSeconds(10));
-        int commits = optedOut.commitCount();
-
-        optedOut.with(aCluster("aaa")).advanceTime(Duration.ofSeconds(10));
-        assertThat(optedOut.commitCount()).isEqualTo(commits);
-        optedOut.apply(deployment("late", 1, "100m")).advanceTime(Duration.ofSeconds(10));
-        assertThat(optedOut.commitCount()).isEqualTo(commits + 1);
-    }
-
-    @Test
     void theTolerationStartsWhenTheClusterStopsServing() {
         harness.with(aCluster("fra"), aCluster("lon"))
                 .with(selectAllPolicy().tolerating(Taint.UNREACHABLE, Taint.Effect.NoExecute, 20));

@@ -254,7 +254,7 @@ dev.portolan.PlacementPolicySpec:
       description: The cluster events that make the scheduler reconsider a fully placed, unchanged workload.
       properties:
         clusterJoins: {type: boolean, default: true, description: Whether to reschedule when a cluster joins or recovers.}
-        clusterChanges: {type: boolean, default: true, description: "Whether to reschedule when a cluster's labels, taints, capacity or latencies change."}
+        clusterChanges: {type: boolean, default: true, description: "Whether to reschedule when a cluster's labels, taints, capacity or latencies change. A NoExecute taint, such as a drain, evicts the workload regardless."}
     plugins:
       type: array
       description: The PlacementPlugins to call before a workload is scheduled.

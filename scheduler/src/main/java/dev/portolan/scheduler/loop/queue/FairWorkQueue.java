@@ -50,11 +50,6 @@ public final class FairWorkQueue {
         }
     }
 
-    void removeIf(Predicate<ResourceKey> condition) {
-        queues.values().forEach(queue -> queue.removeIf(condition));
-        queues.values().removeIf(TreeSet::isEmpty);
-    }
-
     void clear() {
         queues.clear();
     }

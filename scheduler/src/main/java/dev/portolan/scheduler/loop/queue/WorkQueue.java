@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop.queue;
 
+import dev.portolan.model.cluster.Taint;
+
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -147,27 +149,27 @@ public final class WorkQueue {
     }
 
     /**
-     * Queues every placement, except fully placed ones whose policy opts out through {@code
-     * spec.decideAgain}.
-     */
-    private void addEverythingExcept(Predicate<RescheduleTriggers> optsOut) {
-        Set<String> optedOutPolicies =
-                cache.policies().values().stream()
-                        .filter(policy -> optsOut.test(policy.spec().decideAgain()))
-                        .map(PlacementPolicy::display)
-                        .collect(Collectors.toSet());
-        addEverything();
-        if (!optedOutPolicies.isEmpty()) {
-            queue.removeIf(key ->
-                    cache.placement(key)
-                            .filter(placement ->
-                                    placement.status().unplaced() == 0
-                                            && optedOutPolicies.contains(placement.spec().policy()))
-                            .isPresent());
-        }
-    }
+ * Queues every placement, except settled ones whose policy opts out through {@code spec.decideAgain}. Placements that are queued already stay queued.
+ */
+private void addEverythingExcept(Predicate<RescheduleTriggers> optsOut) {
+if (cache.policies().values().stream().noneMatch(policy -> optsOut.test(policy.spec().decideAgain()))) {
+addEverything();
+return;
+}
+Stream.concat(workloads.placementKeys().stream(), cache.placements().keySet().stream()).filter(key -> !isExempt(key, optsOut)).forEach(queue::add);
+}
 
-    /**
+private boolean isExempt(ResourceKey key, Predicate<RescheduleTriggers> optsOut) {
+Optional<Placement> placement = inFlight.get(key).or(() -> cache.placement(key));
+return placement.flatMap(cache.matcher()::policyOf).filter(policy -> optsOut.test(policy.spec().decideAgain())).filter(policy -> isSettled(placement.orElseThrow(), policy)).isPresent();
+}
+
+/** Returns true if all replicas are placed, and no taint such as a drain evicts any of them. */
+private boolean isSettled(Placement placement, PlacementPolicy policy) {
+return placement.status().unplaced() == 0 && placement.spec().clusters().stream().flatMap(share -> Stream.ofNullable(cache.members().get(share.cluster()))).flatMap(member -> member.spec().taints().stream()).filter(taint -> taint.effect() == Taint.Effect.NoExecute).allMatch(taint -> policy.spec().tolerations().stream().anyMatch(toleration -> toleration.tolerates(taint)));
+}
+
+/**
      * Queues the objects in the given namespaces, and all cluster-scoped objects, which include the
      * Namespaces themselves.
      */

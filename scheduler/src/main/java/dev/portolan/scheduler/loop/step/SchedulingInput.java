@@ -54,5 +54,5 @@ public sealed interface SchedulingInput {
             implements SchedulingInput {}
 
     /** A commit or deletion failed, or its outcome is unknown. */
-    record WriteFailed(ResourceKey placement, String reason) implements SchedulingInput {}
+    record WriteFailed(ResourceKey key, String reason) implements SchedulingInput {}
 }
