@@ -1,5 +1,7 @@
 package dev.portolan.model.placement;
 
+import java.util.List;
+
 import dev.portolan.model.cluster.ClusterName;
 
 /**
@@ -10,7 +12,8 @@ public record ClusterReplicas(ClusterName cluster, int replicas) {
     public ClusterReplicas {
         if (replicas < 0) {
             throw new IllegalArgumentException(
-                    cluster + ": replicas must not be negative, but are " + replicas);
-        }
-    }
+                    cluster + ": replicas must not be negative, but are " + replicas); } }
+
+/** Returns the number of replicas in all clusters together. */
+public static int total(List<ClusterReplicas> shares) { return shares.stream().mapToInt(ClusterReplicas::replicas).sum(); }
 }

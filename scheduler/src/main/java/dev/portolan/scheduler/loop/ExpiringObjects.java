@@ -1,5 +1,9 @@
 package dev.portolan.scheduler.loop;
 
+import java.util.Comparator;
+import dev.portolan.model.resource.Document;
+import java.util.TreeSet;
+
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
@@ -20,42 +24,39 @@ import java.util.TreeMap;
  * and finished Jobs with {@code ttlSecondsAfterFinished}. Not thread-safe.
  */
 final class ExpiringObjects {
-    private final Map<ResourceKey, Instant> expiryTimes = new TreeMap<>();
+    private record Expiry(Instant at, SchedulingEffect.Delete deletion) {}
 
-    void clear() {
-        expiryTimes.clear();
-    }
+private final ClusterCache cache;
+private final Map<ResourceKey, Expiry> byKey = new TreeMap<>();
+private final TreeSet<Expiry> byTime = new TreeSet<>(Comparator.comparing(Expiry::at).thenComparing(expiry -> expiry.deletion().key()));
 
-    void track(StoredObject object) {
-        ReservationAnnotation.expiry(object.content())
-                .or(() ->
-                        JobOutcome.expiry(object)
-                                .filter(_ ->
-                                        object.content().at("metadata", "finalizers").isEmpty()))
-                .ifPresentOrElse(
-                        expiry -> expiryTimes.put(object.key(), expiry),
-                        () -> expiryTimes.remove(object.key()));
-    }
+ExpiringObjects(ClusterCache cache) { this.cache = cache; }
 
-    /**
-     * Returns deletions for the expired objects, and schedules a retry in case a deletion fails.
-     */
-    List<SchedulingEffect> dueEffects(ClusterCache cache, Instant now) {
-        List<SchedulingEffect> deletions = new ArrayList<>();
-        expiryTimes.replaceAll((key, expiry) -> {
-            if (expiry.isAfter(now)) {
-                return expiry;
-            }
-            cache.get(key)
-                    .ifPresent(object ->
-                            deletions.add(new SchedulingEffect.Delete(key, object.revision())));
-            return now.plus(RetryQueue.MAX_BACKOFF);
-        });
-        expiryTimes.keySet().removeIf(key -> cache.get(key).isEmpty());
-        return deletions;
-    }
+void clear() { byKey.clear(); byTime.clear(); }
 
-    Optional<Instant> nextDeadline() {
-        return expiryTimes.values().stream().min(Instant::compareTo);
-    }
+/** Updates an object's expiry after the cache has stored or removed it. */
+void track(ResourceKey key) {
+Optional.ofNullable(byKey.remove(key)).ifPresent(byTime::remove);
+cache.get(key).flatMap(ExpiringObjects::expiryOf).ifPresent(this::add);
+}
+
+/** Returns deletions for the expired objects, and schedules a retry in case a deletion fails. */
+List<SchedulingEffect> dueEffects(Instant now) {
+List<SchedulingEffect> deletions = new ArrayList<>();
+while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
+SchedulingEffect.Delete deletion = byTime.removeFirst().deletion();
+deletions.add(deletion);
+add(new Expiry(now.plus(RetryQueue.MAX_BACKOFF), deletion));
+}
+return deletions;
+}
+
+Optional<Instant> nextDeadline() { return byTime.stream().findFirst().map(Expiry::at); }
+
+private void add(Expiry expiry) { byKey.put(expiry.deletion().key(), expiry); byTime.add(expiry); }
+
+private static Optional<Expiry> expiryOf(StoredObject object) {
+Document content = object.content();
+return ReservationAnnotation.expiry(content).or(() -> JobOutcome.expiry(object).filter(_ -> content.at("metadata", "finalizers").isEmpty())).map(at -> new Expiry(at, new SchedulingEffect.Delete(object.key(), object.revision())));
+}
 }

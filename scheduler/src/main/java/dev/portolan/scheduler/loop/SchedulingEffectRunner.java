@@ -1,5 +1,8 @@
 package dev.portolan.scheduler.loop;
 
+import dev.portolan.model.placement.PluginResponse;
+import java.time.Instant;
+
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.placement.PlacementPluginClient;
@@ -85,15 +88,13 @@ final class SchedulingEffectRunner implements AutoCloseable {
     }
 
     private SchedulingInput callPlugin(SchedulingEffect.CallPlugin call) {
-        return new SchedulingInput.PluginResponded(
-                call.placement(),
-                call.template().revision(),
-                plugins.call(
-                        call.plugin(),
-                        call.template().content(),
-                        call.clusters(),
-                        clock.instant()));
-    }
+        Instant now = clock.instant();
+PluginResponse response;
+try { response = plugins.call(call.plugin(), call.template().content(), call.clusters(), now); } catch (RuntimeException e) {
+LOG.error("event=plugin_call_failed plugin={}", call.plugin().name(), e);
+response = PluginResponse.failed(call.plugin().name(), now, e.toString());
+}
+return new SchedulingInput.PluginResponded(call.placement(), call.template().revision(), response);}
 
     private SchedulingInput commit(SchedulingEffect.Commit effect) {
         ResourceKey key = effect.commit().key();
@@ -131,8 +132,10 @@ final class SchedulingEffectRunner implements AutoCloseable {
                     key,
                     e.reason(),
                     e.getMessage());
-            return new SchedulingInput.WriteFailed(key, String.valueOf(e.getMessage()));
-        }
+            return new SchedulingInput.WriteFailed(key, String.valueOf(e.getMessage())); } catch (RuntimeException e) {
+// Without a result, the placement would stay in flight until the leadership changes.
+LOG.error("event=commit_failed placement={}", key, e);
+return new SchedulingInput.WriteFailed(key, e.toString()); }
     }
 
     private Optional<SchedulingInput> delete(SchedulingEffect.Delete deletion) {
@@ -163,8 +166,9 @@ final class SchedulingEffectRunner implements AutoCloseable {
                     e.getMessage());
             return Optional.of(
                     new SchedulingInput.WriteFailed(
-                            deletion.key(), String.valueOf(e.getMessage())));
-        }
+                            deletion.key(), String.valueOf(e.getMessage()))); } catch (RuntimeException e) {
+LOG.error("event=removal_failed placement={}", deletion.key(), e);
+return Optional.of(new SchedulingInput.WriteFailed(deletion.key(), e.toString())); }
     }
 
     private void writeStatus(SchedulingEffect.WriteStatus status) {

@@ -69,7 +69,7 @@ public final class SchedulingLoop {
     private final SkippedWorkloadReporter skipped = new SkippedWorkloadReporter(cache);
     private final WorkloadSelector selector = new WorkloadSelector(cache, workloads, skipped);
     private final QuotaStatusReporter quotaReporter = new QuotaStatusReporter();
-    private final ExpiringObjects expiring = new ExpiringObjects();
+    private final ExpiringObjects expiring = new ExpiringObjects(cache);
     private final RetryQueue retries = new RetryQueue();
     private final BatchScheduler scheduler;
     private Optional<Term> term = Optional.empty();
@@ -95,7 +95,7 @@ public final class SchedulingLoop {
         }
         PolicyMatcher matcher = cache.matcher();
         EvictionDeadlines deadlines =
-                new EvictionDeadlines(cache, key -> unreachableToleration(key, matcher));
+                new EvictionDeadlines(cache);
         workQueue.addAll(deadlines.expiredBetween(lastStepAt, now));
         workQueue.addAll(scheduler.pollExpired(now));
         lastStepAt = now;
@@ -105,7 +105,7 @@ public final class SchedulingLoop {
         effects.addAll(skipped.drain());
         effects.addAll(selector.dueEffects(now));
         effects.addAll(quotaReporter.dueEffects(cache, now));
-        effects.addAll(expiring.dueEffects(cache, now));
+        effects.addAll(expiring.dueEffects( now));
         Optional<Instant> wakeAt =
                 Stream.of(
                                 hasMoreWork ? Optional.of(now) : Optional.<Instant>empty(),
@@ -128,11 +128,6 @@ public final class SchedulingLoop {
                 : new PlacementPreview.Planned(
                         scheduler.preview(
                                 cache.workloadReader().read(manifest), policy.get(), now));
-    }
-
-    /** Returns the store revision that the loop's cache reflects. */
-    Revision revision() {
-        return cache.revision();
     }
 
     private void handle(SchedulingInput input, Instant now) {
@@ -172,7 +167,7 @@ if (failed.key().type().equals(ResourceType.PLACEMENTS)) { retryWithBackoff(fail
         for (StoredObject object : listed.objects()) {
             cache.put(object);
             workloads.trackTemplate(object);
-            expiring.track(object);
+            expiring.track(object.key());
         }
         workQueue.reset();
     }
@@ -183,7 +178,7 @@ if (failed.key().type().equals(ResourceType.PLACEMENTS)) { retryWithBackoff(fail
         }
         ResourceKey key = event.object().key();
         workloads.trackTemplate(event.object());
-        expiring.track(event.object());
+        expiring.track(key);
         quotaReporter.onObjectChanged(key.type());
         WatchEventClassifier.Scope scope = workQueue.onEvent(event);
         if (scope == WatchEventClassifier.Scope.EVERYTHING
@@ -261,6 +256,7 @@ if (failed.key().type().equals(ResourceType.PLACEMENTS)) { retryWithBackoff(fail
         gangMembers.forEach(workQueue::remove);
         batch.add(selector.select(gangMembers, matcher, now));
         batch.dropped().forEach(scheduler::forget);
+batch.dropped().stream().filter(key -> cache.get(key).isEmpty()).forEach(retries::forget);
         batch.stopped()
                 .forEach(key -> scheduler.stop(key, leaderTerm, now).ifPresent(effects::add));
         if (cache.adoptable().isIncomplete()) {
@@ -306,13 +302,4 @@ if (failed.key().type().equals(ResourceType.PLACEMENTS)) { retryWithBackoff(fail
         return calls;
     }
 
-    /**
-     * Returns the time that a placement may stay on an unreachable member. Must be cheap: every
-     * step calls it for each such placement, outside the fair queue.
-     */
-    private Optional<Duration> unreachableToleration(ResourceKey key, PolicyMatcher matcher) {
-        return cache.placement(key)
-                .flatMap(matcher::policyOf)
-                .flatMap(policy -> policy.spec().unreachableToleration());
     }
-}

@@ -44,7 +44,7 @@ public final class SchedulingLoopHarness {
             Map.ofEntries(
                     Map.entry("Deployment", ResourceType.DEPLOYMENTS),
                     Map.entry("StatefulSet", ResourceType.STATEFUL_SETS),
-                    Map.entry("PriorityClass", ResourceType.PRIORITY_CLASSES), Map.entry("PodDisruptionBudget", ResourceType.DISRUPTION_BUDGETS), Map.entry("PlacementPlugin", PlacementPlugin.key("any").type()), Map.entry("Job", ResourceType.JOBS),
+                    Map.entry("PriorityClass", ResourceType.PRIORITY_CLASSES), Map.entry("PodDisruptionBudget", ResourceType.DISRUPTION_BUDGETS),  Map.entry("Job", ResourceType.JOBS),
                     Map.entry("DaemonSet", ResourceType.DAEMON_SETS),
                     Map.entry("Service", ResourceType.SERVICES),
                     Map.entry("ConfigMap", ResourceType.CONFIG_MAPS),

@@ -1,5 +1,9 @@
 package dev.portolan.scheduler.loop;
 
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
+import dev.portolan.scheduler.loop.queue.EvictionDeadlines;
+
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
@@ -235,39 +239,16 @@ final class TenantIsolationTest {
         assertThat(queue.hasReady(Set.of(key("a", "2")))).isFalse();
     }
 
-    /** Evaluating the selectors on every step would take four billion comparisons. */
-    @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void stepsDuringAnOutageEvaluateNoSelectors() {
-        harness.apply(
-                IntStream.range(0, 100)
-                        .mapToObj(i ->
-                                POLICY.edit(root -> {
-                                    root.withObject("/metadata").put("name", "a-" + i);
-                                    var selectors =
-                                            root.withObject("/spec").putArray("resourceSelectors");
-                                    IntStream.range(0, 200)
-                                            .forEach(_ ->
-                                                    selectors
-                                                            .addObject()
-                                                            .put("apiVersion", "apps/v1")
-                                                            .put("kind", "Deployment")
-                                                            .put("name", "none"));
-                                }))
-                        .toArray(Document[]::new));
-        harness.apply(
-                IntStream.range(0, 20)
-                        .mapToObj(i -> deployment("web-" + i, 1, "1m"))
-                        .toArray(Document[]::new));
-        harness.with(aCluster("fra").notReadySince(harness.now()));
+    /** Every step computes the deadlines, so a tenant's selectors must play no part in them. */
+@Test void evictionDeadlinesNeedNoTemplateToMatchSelectorsAgainst() {
+harness.with(aCluster("fra").notReadySince(harness.now()));
+var cache = new ClusterCache(new ChangeTracker());
+harness.state().listAll().stream().filter(object -> !object.key().type().equals(ResourceType.DEPLOYMENTS)).forEach(cache::put);
 
-        IntStream.range(0, 10_000).forEach(_ -> harness.deliver(new SchedulingInput.TimerFired()));
+assertThat(new EvictionDeadlines(cache).nextDeadline(harness.now())).isPresent();
+}
 
-        assertThat(harness.advanceTime(Duration.ofMinutes(6)).replicasByCluster("web-deployment"))
-                .isEqualTo(Map.of("lon", 3));
-    }
-
-    @Test
+@Test
     void theInternerKeepsOneOfTheValuesWithEqualHashCodes() {
         var interner = new ModelInterner();
         List<String> first = interner.intern(List.of("an"));

@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop.cache;
 
+import dev.portolan.model.resource.Namespace;
+
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -19,7 +21,8 @@ public final class ChangeTracker {
     private static final int MAX_PLACEMENTS = 50_000;
 
     private final Set<ResourceKey> changedPlacements = new HashSet<>();
-    private boolean membersChanged;
+    private final Set<Namespace> changedNamespaces = new HashSet<>();
+private boolean membersChanged;
     private boolean servicesChanged;
     private boolean rebuildNeeded = true;
 
@@ -44,8 +47,15 @@ public final class ChangeTracker {
         changedPlacements.add(key);
     }
 
-    /**
-     * Forces a full rebuild, for a change that affects all placements or whose extent is unknown.
+    /** Records a change of a quota or of a policy with workload affinity. */
+void invalidateNamespace(Namespace namespace) {
+if (namespace.isNone() || changedNamespaces.size() >= MAX_PLACEMENTS) { invalidateAll(); } else { changedNamespaces.add(namespace); }
+}
+
+public List<Namespace> changedNamespaces() { return List.copyOf(changedNamespaces); }
+
+/**
+ * Forces a full rebuild, for a change that affects all placements or whose extent is unknown.
      */
     public void invalidateAll() {
         rebuildNeeded = true;
@@ -67,7 +77,7 @@ public final class ChangeTracker {
     public List<ResourceKey> drain() {
         List<ResourceKey> changed = new ArrayList<>(changedPlacements);
         changedPlacements.clear();
-        membersChanged = false;
+        changedNamespaces.clear(); membersChanged = false;
         servicesChanged = false;
         rebuildNeeded = false;
         return changed;

@@ -1,5 +1,8 @@
 package dev.portolan.scheduler.loop.cache;
 
+import java.util.stream.Stream;
+import java.util.SortedMap;
+
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -111,8 +114,7 @@ public final class ClusterCache {
         }
         revision = event.revision();
         if (event.type() == WatchEvent.Type.DELETED) {
-            indexedRule(event.object().key()).ifPresent(rule -> changes.invalidateAll());
-            remove(event.object().key());
+            ResourceKey key = event.object().key(); indexedRule(key).ifPresent(_ -> changes.invalidateNamespace(key.namespace())); remove(key);
         } else {
             put(event.object());
         }
@@ -122,14 +124,13 @@ public final class ClusterCache {
     public void put(StoredObject object) {
         Optional<Record> before = indexedRule(object.key());
         replace(object);
-        if (!before.equals(indexedRule(object.key()))) {
-            changes.invalidateAll();
+        if (!before.equals(indexedRule(object.key()))) { changes.invalidateNamespace(object.key().namespace());
         }
     }
 
     /**
      * Returns the object if it is a quota or a policy with workload affinity. A change of either
-     * forces the {@code SchedulingView} to rebuild its indexes.
+     * forces the {@code SchedulingView} to reindex its namespace.
      */
     private Optional<Record> indexedRule(ResourceKey key) {
         return Optional.ofNullable(policies.get(key))
@@ -257,17 +258,16 @@ public final class ClusterCache {
 
     /** Returns the objects of a type in a namespace, sorted by name. */
     public List<Document> list(ResourceType type, Namespace namespace) {
-        List<Document> found = new ArrayList<>();
-        for (StoredObject object : objects.tailMap(new ResourceKey(type, namespace, "")).values()) {
-            if (!object.key().type().equals(type) || !object.key().namespace().equals(namespace)) {
-                break;
-            }
-            found.add(object.content());
-        }
-        return found;
-    }
+        return slice(objects, type, namespace).map(StoredObject::content).toList(); }
 
-    public Map<ClusterName, MemberCluster> members() {
+public List<ResourceKey> keys(ResourceType type, Namespace namespace) { return slice(objects, type, namespace).map(StoredObject::key).toList(); }
+
+private static <T> Stream<T> slice(SortedMap<ResourceKey, T> index, ResourceType type, Namespace namespace) {
+// Bounded at both ends, because a stream over a submap counts its entries first.
+return index.subMap(new ResourceKey(type, namespace, ""), new ResourceKey(type, namespace, "\uffff")).values().stream();
+}
+
+public Map<ClusterName, MemberCluster> members() {
         return members;
     }
 
@@ -325,8 +325,7 @@ public final class ClusterCache {
     }
 
     public List<PlacementQuota> quotasOf(Namespace namespace) {
-        return quotas.values().stream()
-                .filter(quota -> quota.namespace().equals(namespace))
+        return slice(quotas, ResourceType.PLACEMENT_QUOTAS, namespace)
                 .toList();
     }
 

@@ -36,35 +36,9 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
 
     /** Returns the unplaced members of the batch's gangs that are not in the batch themselves. */
     public List<ResourceKey> missingMembers(Map<ResourceKey, SelectedWorkload> selected) {
-        Map<GangKey, Boolean> gangsInBatch = new HashMap<>();
-        selected.forEach((key, candidate) ->
-                candidate
-                        .workload()
-                        .gang()
-                        .filter(gang -> needsInitialPlacement(key))
-                        .ifPresent(gang ->
-                                gangsInBatch.put(new GangKey(key.namespace(), gang.name()), true)));
-        if (gangsInBatch.isEmpty()) {
-            return List.of();
-        }
-        List<ResourceKey> members = new ArrayList<>();
-        workloads.forEach((key, workload) -> {
-            if (!selected.containsKey(key)
-                    && workload.gang()
-                            .filter(gang ->
-                                    gangsInBatch.containsKey(
-                                            new GangKey(key.namespace(), gang.name())))
-                            .isPresent()
-                    && cache.placement(key)
-                            .filter(placement -> !placement.spec().clusters().isEmpty())
-                            .isEmpty()) {
-                members.add(key);
-            }
-        });
-        return members;
-    }
+        return selected.entrySet().stream().flatMap(entry -> keyOf(entry.getValue().workload()).filter(_ -> needsInitialPlacement(entry.getKey())).stream()).distinct().flatMap(gang -> workloads.membersOf(gang).stream()).filter(key -> !selected.containsKey(key) && !isPlaced(key)).toList(); }
 
-    /**
+/**
      * Returns the highest priority among the members of a workload's gang in the batch, or its own
      * priority if it has no gang.
      */
@@ -138,7 +112,7 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
                                     ? 0
                                     : plan.workload().gang().map(WorkloadGang::size).orElse(0));
         }
-        int present = keys.size() + countPlacedMembers(gangKey);
+        long present = keys.size() + workloads.membersOf(gangKey).stream().filter(this::isPlaced).count();
         return present < requiredSize
                 ? Optional.of(
                         "gang "
@@ -151,19 +125,4 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
                 : Optional.empty();
     }
 
-    private int countPlacedMembers(GangKey gangKey) {
-        int[] count = new int[1];
-        workloads.forEach((key, workload) -> {
-            if (key.namespace().equals(gangKey.namespace())
-                    && workload.gang()
-                            .filter(gang -> gang.name().equals(gangKey.name()))
-                            .isPresent()
-                    && cache.placement(key)
-                            .filter(placement -> !placement.spec().clusters().isEmpty())
-                            .isPresent()) {
-                count[0]++;
-            }
-        });
-        return count[0];
-    }
-}
+    private boolean isPlaced(ResourceKey key) { return cache.placement(key).filter(placement -> !placement.spec().clusters().isEmpty()).isPresent(); }}

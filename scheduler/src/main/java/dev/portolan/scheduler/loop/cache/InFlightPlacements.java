@@ -73,7 +73,7 @@ public final class InFlightPlacements {
     }
 
     private static int totalReplicas(Placement placement) {
-        return placement.spec().clusters().stream().mapToInt(ClusterReplicas::replicas).sum();
+        return ClusterReplicas.total(placement.spec().clusters());
     }
 
     public void forEach(BiConsumer<ResourceKey, Placement> visitor) {

@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop.cache;
 
+import java.util.stream.Collectors;
+
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.policy.PluginRule;
@@ -42,7 +44,10 @@ public final class PluginResponseCache {
         callsInFlight.clear();
     }
 
-    void forget(ResourceKey placement) {
+    /** Returns a new, mutable set of the placements that have a call in flight. */
+public Set<ResourceKey> awaitingResponse() { return callsInFlight.stream().map(CallKey::placement).collect(Collectors.toCollection(HashSet::new)); }
+
+void forget(ResourceKey placement) {
         responses.remove(placement);
     }
 
@@ -102,7 +107,9 @@ public final class PluginResponseCache {
     public List<SchedulingEffect.CallPlugin> startCalls(
             ResourceKey placement, SelectedWorkload selected, ClusterCache cache, Instant now) {
         List<SchedulingEffect.CallPlugin> calls = new ArrayList<>();
-        for (PluginRule rule : selected.policy().spec().plugins()) {
+        List<PluginRule> rules = selected.policy().spec().plugins();
+Optional.ofNullable(responses.get(placement)).ifPresent(byPlugin -> byPlugin.keySet().retainAll(rules.stream().map(PluginRule::name).toList()));
+for (PluginRule rule : rules) {
             CachedResponse cached = responses.getOrDefault(placement, Map.of()).get(rule.name());
             boolean isFresh =
                     cached != null

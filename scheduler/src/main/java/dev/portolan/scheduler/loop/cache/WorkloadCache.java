@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop.cache;
 
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.DocumentException;
@@ -45,7 +47,7 @@ public final class WorkloadCache {
      */
     private final TreeMap<Integer, Integer> countByPriority = new TreeMap<>();
 
-    private final Map<GangScheduling.GangKey, Integer> gangSizes = new HashMap<>();
+    private final SetMultimap<GangScheduling.GangKey, ResourceKey> gangMembers = MultimapBuilder.hashKeys().treeSetValues().build();
 
     /** A template, the workload parsed from it, and the policy that selects it. */
     public record SelectedWorkload(
@@ -64,7 +66,7 @@ public final class WorkloadCache {
         templateKeys.clear();
         parsed.clear();
         countByPriority.clear();
-        gangSizes.clear();
+        gangMembers.clear();
         changes.invalidateAll();
     }
 
@@ -96,28 +98,19 @@ public final class WorkloadCache {
 
     /** Returns the number of known workloads in this workload's gang; 0 without a gang. */
     public int gangSize(Workload workload) {
-        return GangScheduling.keyOf(workload).map(gangSizes::get).orElse(0);
+        return GangScheduling.keyOf(workload).map(gang -> gangMembers.get(gang).size()).orElse(0);
     }
 
     /** Returns the placements whose workloads depend on an object, or may start to. */
     public List<ResourceKey> dependentsOf(StoredObject object) {
-        List<ResourceKey> dependents = new ArrayList<>();
-        parsed.forEach((placement, workload) -> {
-            if (placement.namespace().equals(object.key().namespace())
-                    && workload.request().pods() > 0
-                    && (workload.dependencies().contains(object.key())
-                            || template(placement)
-                                    .filter(template ->
-                                            WorkloadReader.mayUseImplicitly(
-                                                    template.content(), object))
-                                    .isPresent())) {
-                dependents.add(placement);
-            }
-        });
-        return dependents;
-    }
+        return placementKeysIn(object.key().namespace()).stream().filter(placement -> dependsOn(placement, object)).toList(); }
 
-    /** Returns the template to place; empty if it is missing, terminating, or a finished Job. */
+private boolean dependsOn(ResourceKey placement, StoredObject object) {
+Workload workload = parsed.get(placement);
+return workload != null && workload.request().pods() > 0 && (workload.dependencies().contains(object.key()) || template(placement).filter(template -> WorkloadReader.mayUseImplicitly(template.content(), object)).isPresent());
+}
+
+/** Returns the template to place; empty if it is missing, terminating, or a finished Job. */
     public Optional<StoredObject> template(ResourceKey placement) {
         return Optional.ofNullable(templateKeys.get(placement))
                 .flatMap(cache::get)
@@ -144,8 +137,8 @@ public final class WorkloadCache {
         }
         Workload previous = parsed.put(placement, workload);
         if (!workload.equals(previous)) {
-            updateCounts(previous, -1);
-            updateCounts(workload, 1);
+            unindex(placement, previous);
+            index(placement, workload);
             changes.invalidatePlacement(placement);
         }
         return workload;
@@ -176,7 +169,7 @@ public final class WorkloadCache {
         Optional<Workload> manifest = readManifest(placement);
         manifest.ifPresent(workload -> {
             parsed.put(placement, workload);
-            updateCounts(workload, 1);
+            index(placement, workload);
             changes.invalidatePlacement(placement);
         });
         return manifest.isPresent();
@@ -210,12 +203,10 @@ public final class WorkloadCache {
         return pluginResponses;
     }
 
-    /** Visits each parsed workload with its placement key. */
-    void forEach(BiConsumer<ResourceKey, Workload> visitor) {
-        parsed.forEach(visitor);
-    }
+    /** Returns a live view of the placement keys of a gang's parsed workloads. */
+Set<ResourceKey> membersOf(GangScheduling.GangKey gang) { return gangMembers.get(gang); }
 
-    public Optional<Workload> get(ResourceKey placement) {
+public Optional<Workload> get(ResourceKey placement) {
         return Optional.ofNullable(parsed.get(placement));
     }
 
@@ -239,28 +230,24 @@ public final class WorkloadCache {
         pluginResponses.forget(placement);
         Workload previous = parsed.remove(placement);
         if (previous != null) {
-            updateCounts(previous, -1);
+            unindex(placement, previous);
             changes.invalidatePlacement(placement);
         }
     }
 
-    private void updateCounts(@Nullable Workload workload, int delta) {
-        if (workload != null) {
-            GangScheduling.keyOf(workload)
-                    .ifPresent(gang ->
-                            gangSizes.merge(
-                                    gang,
-                                    delta,
-                                    (count, increment) ->
-                                            count + increment == 0 ? null : count + increment));
-            countByPriority.merge(
-                    workload.priority().value(),
-                    delta,
-                    (count, increment) -> count + increment == 0 ? null : count + increment);
-        }
-    }
+    private void index(ResourceKey placement, Workload workload) {
+GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.put(gang, placement));
+countByPriority.merge(workload.priority().value(), 1, Integer::sum);
+}
 
-    public boolean hasPriorityBelow(int priority) {
+private void unindex(ResourceKey placement, @Nullable Workload workload) {
+if (workload != null) {
+GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.remove(gang, placement));
+countByPriority.computeIfPresent(workload.priority().value(), (_, count) -> count == 1 ? null : count - 1);
+}
+}
+
+public boolean hasPriorityBelow(int priority) {
         return !countByPriority.isEmpty() && countByPriority.firstKey() < priority;
     }
 }

@@ -150,7 +150,7 @@ public final class PlacementRenderer {
             String reason,
             Instant now) {
         Placement before = Placement.read(stored.content());
-        int evicted = totalReplicas(before.spec().clusters()) - totalReplicas(remaining);
+        int evicted = ClusterReplicas.total(before.spec().clusters()) - ClusterReplicas.total(remaining);
         List<Placement.Decision> history =
                 prependToHistory(before.status(), remaining, reason, now);
         Document content =
@@ -217,8 +217,8 @@ public final class PlacementRenderer {
     public static Rendered moved(
             StoredObject stored, List<ClusterReplicas> clusters, String reason, Instant now) {
         Placement.Status before = Placement.read(stored.content()).status();
-        int placed = totalReplicas(Placement.read(stored.content()).spec().clusters());
-        int unplaced = Math.max(0, before.unplaced() - (totalReplicas(clusters) - placed));
+        int placed = ClusterReplicas.total(Placement.read(stored.content()).spec().clusters());
+        int unplaced = Math.max(0, before.unplaced() - (ClusterReplicas.total(clusters) - placed));
         List<Placement.Decision> history = prependToHistory(before, clusters, reason, now);
         Document content =
                 stored.content()
@@ -242,9 +242,7 @@ public final class PlacementRenderer {
         spec.set("clusters", Json.array(clusters));
     }
 
-    private static int totalReplicas(List<ClusterReplicas> shares) {
-        return shares.stream().mapToInt(ClusterReplicas::replicas).sum();
-    }
+    
 
     private static Placement.Status status(
             Plan plan,

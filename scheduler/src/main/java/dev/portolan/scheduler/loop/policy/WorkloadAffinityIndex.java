@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop.policy;
 
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -37,7 +39,10 @@ public final class WorkloadAffinityIndex {
             new TreeMap<>();
 
     /** For each namespace, the placements whose required terms target it. */
-    private final Map<Namespace, Set<ResourceKey>> constrainedByNamespace = new HashMap<>();
+    private final SetMultimap<Namespace, ResourceKey> constrainedByNamespace = MultimapBuilder.hashKeys().treeSetValues().build();
+
+/** True if no policy had terms when the index was created. It then ignores all placements. */
+private final boolean disabled;
 
     /**
      * Creates an empty index.
@@ -48,21 +53,22 @@ public final class WorkloadAffinityIndex {
             Collection<PlacementPolicy> policies,
             Function<ResourceKey, Map<String, String>> labels) {
         this.labels = labels;
-        for (PlacementPolicy policy : policies) {
-            if (terms(policy).findAny().isPresent()) {
-                this.policies.put(policy.display(), policy);
-            }
-        }
-    }
+        setPolicies(policies);
+this.disabled = this.policies.isEmpty();
+}
 
-    /** Returns true if no policy has affinity or anti-affinity terms. */
-    boolean isUnused() {
-        return policies.isEmpty();
-    }
+/** Replaces the policies. Remove the placements of changed policies first, and add them again afterwards. */
+public void setPolicies(Collection<PlacementPolicy> all) {
+policies.clear();
+for (PlacementPolicy policy : all) { if (terms(policy).findAny().isPresent()) { policies.put(policy.display(), policy); } }
+}
 
-    /** Adds or replaces a placement. Objects without pods are ignored. */
+/** Returns true if the first policy with terms has appeared, so that all placements need a new index. */
+public boolean needsRebuild() { return disabled && !policies.isEmpty(); }
+
+/** Adds or replaces a placement. Objects without pods are ignored. */
     public void put(Placement placement) {
-        if (isUnused() || placement.spec().request().pods() == 0) {
+        if (disabled || placement.spec().request().pods() == 0) {
             return;
         }
         ResourceKey key = placement.key();
@@ -72,8 +78,7 @@ public final class WorkloadAffinityIndex {
         targetNamespaces(placement)
                 .forEach(namespace ->
                         constrainedByNamespace
-                                .computeIfAbsent(namespace, target -> new TreeSet<>())
-                                .add(key));
+                                .put(namespace, key));
     }
 
     /** Removes a placement, which must be the version that was added. */
@@ -83,8 +88,7 @@ public final class WorkloadAffinityIndex {
                 .ifPresent(entries -> entries.remove(key));
         targetNamespaces(placement)
                 .forEach(namespace ->
-                        Optional.ofNullable(constrainedByNamespace.get(namespace))
-                                .ifPresent(entries -> entries.remove(key)));
+                        constrainedByNamespace.remove(namespace, key));
     }
 
     /** Returns the namespaces that a placement's required terms target. */
@@ -100,7 +104,7 @@ public final class WorkloadAffinityIndex {
      * the given workload, sorted by key.
      */
     public List<RelatedWorkload> relatedWorkloads(Workload workload, PlacementPolicy policy) {
-        if (isUnused() || workload.request().pods() == 0) {
+        if (disabled || workload.request().pods() == 0) {
             return List.of();
         }
         ResourceKey self = Placement.key(workload.ref());
@@ -234,7 +238,7 @@ public final class WorkloadAffinityIndex {
     /** Returns the placements whose required terms target a namespace. */
     private List<Placement> withTermsTargeting(Namespace namespace) {
         return Stream.of(namespace, WorkloadAffinityTerm.ALL_NAMESPACES)
-                .flatMap(target -> constrainedByNamespace.getOrDefault(target, Set.of()).stream())
+                .flatMap(target -> constrainedByNamespace.get(target).stream())
                 .distinct()
                 .flatMap(key ->
                         Stream.ofNullable(

@@ -1,5 +1,10 @@
 package dev.portolan.scheduler.loop.preemption;
 
+import java.util.HashMap;
+import dev.portolan.model.resource.Namespace;
+import java.util.Map;
+import java.util.List;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.placement.ClusterReplicas;
@@ -17,37 +22,40 @@ import java.util.Optional;
 
 /**
  * Evaluates the PodDisruptionBudgets that limit preemption. A budget applies to the sum of a
- * workload's replicas in all member clusters. A malformed budget allows no disruption.
+ * workload's replicas in all member clusters. As in Kubernetes, a missing or malformed selector selects no pods. A malformed amount allows no disruption. An instance is valid for one search.
  */
-record DisruptionBudgets(ClusterCache cache, WorkloadCache workloads) {
-    private static final int PERCENT = 100;
+final class DisruptionBudgets {
+private static final int PERCENT = 100;
 
-    /**
-     * Returns the number of replicas that a placement may lose under all budgets that select its
-     * pods.
-     */
-    int disruptionsAllowed(Placement placement) {
-        int placed = placement.spec().clusters().stream().mapToInt(ClusterReplicas::replicas).sum();
-        int desired = placement.spec().replicas();
-        Optional<StoredObject> template = workloads.template(placement.key());
-        if (template.isEmpty()) {
-            return 0;
-        }
-        var labels = PodTemplate.of(template.get().content()).labels();
-        int budget = placed;
-        for (Document pdb : cache.list(ResourceType.DISRUPTION_BUDGETS, placement.namespace())) {
-            try {
-                if (pdb.read(LabelSelector.class, "spec", "selector").matches(labels)) {
-                    budget = Math.min(budget, allowedBy(pdb, placed, desired));
-                }
-            } catch (DocumentException | NumberFormatException e) {
-                return 0;
-            }
-        }
-        return Math.max(0, budget);
-    }
+private record Budget(LabelSelector selector, Document object) {}
 
-    private static int allowedBy(Document budget, int placed, int desired) {
+private final ClusterCache cache;
+private final Map<Namespace, List<Budget>> byNamespace = new HashMap<>();
+
+DisruptionBudgets(ClusterCache cache) { this.cache = cache; }
+
+/** Returns the number of replicas that a placement may lose under all budgets that select its pods. */
+int disruptionsAllowed(Placement placement, Document template) {
+int placed = ClusterReplicas.total(placement.spec().clusters());
+var labels = PodTemplate.of(template).labels();
+long allowed = placed;
+for (Budget budget : byNamespace.computeIfAbsent(placement.namespace(), this::budgetsIn)) {
+if (budget.selector().matches(labels)) {
+try { allowed = Math.min(allowed, allowedBy(budget.object(), placed, placement.spec().replicas())); } catch (NumberFormatException e) { return 0; }
+}
+}
+return Math.clamp(allowed, 0, placed);
+}
+
+private List<Budget> budgetsIn(Namespace namespace) {
+return cache.list(ResourceType.DISRUPTION_BUDGETS, namespace).stream().filter(object -> object.at("spec", "selector").isObject()).flatMap(object -> parse(object).stream()).toList();
+}
+
+private static Optional<Budget> parse(Document object) {
+try { return Optional.of(new Budget(object.read(LabelSelector.class, "spec", "selector"), object)); } catch (DocumentException e) { return Optional.empty(); }
+}
+
+private static long allowedBy(Document budget, int placed, int desired) {
         JsonNode minAvailable = budget.at("spec", "minAvailable");
         JsonNode maxUnavailable = budget.at("spec", "maxUnavailable");
         return maxUnavailable.isMissingNode()
@@ -59,7 +67,7 @@ record DisruptionBudgets(ClusterCache cache, WorkloadCache workloads) {
     }
 
     /** Resolves an absolute number, or a percentage of {@code total} rounded up. */
-    private static int resolveIntOrPercent(JsonNode value, int total) {
+    private static long resolveIntOrPercent(JsonNode value, long total) {
         String text = value.asText();
         return text.endsWith("%")
                 ? Math.ceilDiv(

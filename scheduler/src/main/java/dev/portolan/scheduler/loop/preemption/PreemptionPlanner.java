@@ -1,5 +1,8 @@
 package dev.portolan.scheduler.loop.preemption;
 
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Document;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -142,7 +145,7 @@ public final class PreemptionPlanner {
             Placement nominee,
             Instant now) {
         int nominated =
-                nominee.status().nominated().stream().mapToInt(ClusterReplicas::replicas).sum();
+                ClusterReplicas.total(nominee.status().nominated());
         Plan afterTermination =
                 view.decide(
                         decider,
@@ -155,56 +158,29 @@ public final class PreemptionPlanner {
 
     /** Returns the preemptible units: lowest priority first, then the largest pods. */
     private List<Victim> candidates(int preemptorPriority) {
-        DisruptionBudgets budgets = new DisruptionBudgets(cache, workloads);
+        DisruptionBudgets budgets = new DisruptionBudgets(cache);
         ProtectedVolumeLocator volumes = cache.protectedVolumes();
-        record Candidate(int priority, Victim victim) {}
-        List<Candidate> candidates = new ArrayList<>();
-        cache.placements()
-                .forEach((key, placement) -> {
-                    int priority =
-                            workloads
-                                    .get(key)
-                                    .map(workload -> workload.priority().value())
-                                    .orElse(Integer.MAX_VALUE);
-                    if (priority < preemptorPriority
-                            && placement.spec().request().pods() > 0
-                            && !inFlight.contains(key)
-                            && volumes.applicationFor(placement.workload()).isEmpty()) {
-                        for (ClusterReplicas unit :
-                                units(placement, budgets.disruptionsAllowed(placement))) {
-                            candidates.add(
-                                    new Candidate(
-                                            priority,
-                                            new Victim(
-                                                    placement, unit.cluster(), unit.replicas())));
-                        }
-                    }
-                });
-        return candidates.stream()
-                .sorted(
-                        Comparator.comparingInt(Candidate::priority)
-                                .thenComparingLong(candidate ->
-                                        -candidate
-                                                .victim()
-                                                .placement()
-                                                .spec()
-                                                .request()
-                                                .cpu()
-                                                .value()))
-                .limit(MAX_CANDIDATES)
-                .map(Candidate::victim)
-                .toList();
-    }
+        List<Placement> preemptible = cache.placements().values().stream().filter(placement -> priorityOf(placement) < preemptorPriority).filter(placement -> placement.spec().request().pods() > 0).filter(placement -> !inFlight.contains(placement.key())).sorted(Comparator.comparingInt(this::priorityOf).thenComparingLong(placement -> -placement.spec().request().cpu().value())).toList();
+List<Victim> candidates = new ArrayList<>();
+for (Placement placement : preemptible) {
+int remaining = MAX_CANDIDATES - candidates.size();
+if (remaining == 0) { break; }
+Optional<Document> template = workloads.template(placement.key()).map(StoredObject::content);
+if (template.isPresent() && volumes.applicationFor(placement.workload()).isEmpty()) {
+int budget = budgets.disruptionsAllowed(placement, template.get());
+for (ClusterReplicas unit : PreemptionUnits.of(template.get(), placement.spec().clusters(), budget, remaining)) {
+candidates.add(new Victim(placement, unit.cluster(), unit.replicas()));
+}
+}
+}
+return candidates;
+}
 
-    private List<ClusterReplicas> units(Placement placement, int budget) {
-        return workloads
-                .template(placement.key())
-                .map(template ->
-                        PreemptionUnits.of(template.content(), placement.spec().clusters(), budget))
-                .orElse(List.of());
-    }
+private int priorityOf(Placement placement) {
+return workloads.get(placement.key()).map(workload -> workload.priority().value()).orElse(Integer.MAX_VALUE);
+}
 
-    /**
+/**
      * Finds, by binary search, the shortest prefix of the candidates that helps as much as evicting
      * all of them.
      */

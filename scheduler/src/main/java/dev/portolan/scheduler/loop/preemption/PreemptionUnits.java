@@ -20,7 +20,7 @@ final class PreemptionUnits {
      *
      * @param budget the maximum number of replicas in all units together
      */
-    static List<ClusterReplicas> of(Document template, List<ClusterReplicas> shares, int budget) {
+    static List<ClusterReplicas> of(Document template, List<ClusterReplicas> shares, int budget, int maxUnits) {
         if (template.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
                 .equals("Delete")) {
             return List.of();
@@ -31,7 +31,7 @@ final class PreemptionUnits {
         for (ClusterReplicas share : shares) {
             int size = indivisible ? share.replicas() : 1;
             for (int taken = 0;
-                    taken < share.replicas() && size <= remainingBudget;
+                    taken < share.replicas() && size <= remainingBudget && units.size() < maxUnits;
                     taken += size) {
                 units.add(new ClusterReplicas(share.cluster(), size));
                 remainingBudget -= size;

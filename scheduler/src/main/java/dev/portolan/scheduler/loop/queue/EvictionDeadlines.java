@@ -27,15 +27,8 @@ public final class EvictionDeadlines {
 
     private final List<Deadline> deadlines = new ArrayList<>();
 
-    /**
-     * Collects the deadlines of all cached placements.
-     *
-     * @param tolerationOf returns the time that a placement may stay on an unreachable cluster, or
-     *     empty for no limit
-     */
-    public EvictionDeadlines(
-            ClusterCache cache, Function<ResourceKey, Optional<Duration>> tolerationOf) {
-        for (Placement placement : cache.withBlockedPods()) {
+    /** Collects the deadlines of all cached placements. This runs outside the fair queue, so it must evaluate no policy selectors. */
+public EvictionDeadlines(ClusterCache cache) {for (Placement placement : cache.withBlockedPods()) {
             placement.status().clusters().stream()
                     .flatMap(report ->
                             Stream.concat(
@@ -54,8 +47,7 @@ public final class EvictionDeadlines {
             for (ClusterReplicas share : entry.getValue().spec().clusters()) {
                 Instant since = lostSince.get(share.cluster());
                 if (since != null) {
-                    tolerationOf
-                            .apply(entry.getKey())
+                    cache.matcher().policyOf(entry.getValue()).flatMap(policy -> policy.spec().unreachableToleration())
                             .ifPresent(toleration ->
                                     deadlines.add(
                                             new Deadline(entry.getKey(), since.plus(toleration))));

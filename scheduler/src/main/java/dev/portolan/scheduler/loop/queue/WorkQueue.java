@@ -87,7 +87,8 @@ public final class WorkQueue {
         ResourceKey key = event.object().key();
         addNamespaces(cache.permissions().invalidate(key));
         WatchEventClassifier.Scope scope = classifier.classify(event, cache);
-        switch (scope) {
+        capacityFreed |= WatchEventClassifier.mayAllowPreemption(event);
+switch (scope) {
             case NOTHING -> {}
             case OBJECT -> {
                 queue.add(WorkloadCache.placementKeyOf(event.object()));
@@ -201,15 +202,21 @@ return placement.status().unplaced() == 0 && placement.spec().clusters().stream(
         addAffectedByAffinity();
         addWaitingForCapacity();
         return queue.poll(
-                Math.max(0, limit),
-                inFlight.keys(),
+                Math.max(0, limit), busyKeys(),
                 new DecisionCostEstimator(cache, workloads)::estimate);
     }
 
     /** Returns true if a queued placement can be polled now. */
     public boolean hasReady() {
-        return queue.hasReady(inFlight.keys());
-    }
+        return queue.hasReady(busyKeys()); }
+
+/** Returns the placements that await a commit or a plugin. Both count against their namespace's budget. */
+private Set<ResourceKey> busyKeys() {
+Set<ResourceKey> busy = workloads.pluginResponses().awaitingResponse();
+if (busy.isEmpty()) { return inFlight.keys(); }
+busy.addAll(inFlight.keys());
+return busy;
+}
 
     public void remove(ResourceKey placement) {
         queue.remove(placement);

@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop.view;
 
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -43,8 +45,8 @@ final class FleetViewBuilder {
 
     private final Map<ClusterName, ClusterTotals> totalsByCluster = new HashMap<>();
     private final Map<ResourceKey, TrackedPlacement> placements = new HashMap<>();
-    private final Map<ServiceRef, Set<ResourceKey>> backendsByService = new HashMap<>();
-    private final Map<ServiceRef, Set<ResourceKey>> callersByService = new HashMap<>();
+    private final SetMultimap<ServiceRef, ResourceKey> backendsByService = MultimapBuilder.hashKeys().treeSetValues().build();
+    private final SetMultimap<ServiceRef, ResourceKey> callersByService = MultimapBuilder.hashKeys().treeSetValues().build();
     private final Map<ServiceRef, Map<ClusterName, Integer>> memberEndpoints = new TreeMap<>();
     private final WorkloadAffinityIndex affinityIndex;
 
@@ -124,8 +126,8 @@ final class FleetViewBuilder {
         addReleasingToTotals(releasing, 1);
         affinityIndex.put(placement);
         workload.ifPresent(parsed -> {
-            parsed.serves().forEach(ref -> entriesFor(backendsByService, ref).add(key));
-            parsed.calls().forEach(ref -> entriesFor(callersByService, ref).add(key));
+            parsed.serves().forEach(ref -> backendsByService.put(ref, key));
+            parsed.calls().forEach(ref -> callersByService.put(ref, key));
         });
     }
 
@@ -140,14 +142,9 @@ final class FleetViewBuilder {
         affinityIndex.remove(removed.placement());
         removed.workload()
                 .ifPresent(parsed -> {
-                    parsed.serves().forEach(ref -> entriesFor(backendsByService, ref).remove(key));
-                    parsed.calls().forEach(ref -> entriesFor(callersByService, ref).remove(key));
+                    parsed.serves().forEach(ref -> backendsByService.remove(ref, key));
+                    parsed.calls().forEach(ref -> callersByService.remove(ref, key));
                 });
-    }
-
-    private static Set<ResourceKey> entriesFor(
-            Map<ServiceRef, Set<ResourceKey>> index, ServiceRef ref) {
-        return index.computeIfAbsent(ref, key -> new TreeSet<>());
     }
 
     /**
@@ -161,7 +158,7 @@ final class FleetViewBuilder {
                         services.put(
                                 ref, replicasByCluster(ref, backendsByService, Optional.of(key))));
         workload.calls().stream()
-                .filter(ref -> backendsByService.getOrDefault(ref, Set.of()).isEmpty())
+                .filter(ref -> !backendsByService.containsKey(ref))
                 .forEach(ref -> services.put(ref, memberEndpoints.getOrDefault(ref, Map.of())));
         Map<ServiceRef, Map<ClusterName, Integer>> callers = new TreeMap<>();
         workload.serves()
@@ -235,17 +232,17 @@ final class FleetViewBuilder {
     private boolean hasReplicas(ServiceRef service) {
         return memberEndpoints.getOrDefault(service, Map.of()).values().stream()
                         .anyMatch(count -> count > 0)
-                || backendsByService.getOrDefault(service, Set.of()).stream()
+                || backendsByService.get(service).stream()
                         .flatMap(key -> Stream.ofNullable(placements.get(key)))
                         .anyMatch(tracked -> !tracked.placement().spec().clusters().isEmpty());
     }
 
     private Map<ClusterName, Integer> replicasByCluster(
             ServiceRef service,
-            Map<ServiceRef, Set<ResourceKey>> index,
+            SetMultimap<ServiceRef, ResourceKey> index,
             Optional<ResourceKey> except) {
         Map<ClusterName, Integer> replicas = new TreeMap<>();
-        for (ResourceKey key : index.getOrDefault(service, Set.of())) {
+        for (ResourceKey key : index.get(service)) {
             TrackedPlacement tracked = placements.get(key);
             if (tracked != null && !except.equals(Optional.of(key))) {
                 tracked.placement()

@@ -1,5 +1,10 @@
 package dev.portolan.scheduler.loop.view;
 
+import java.util.ArrayList;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Namespace;
+import java.util.List;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.FleetView;
@@ -159,8 +164,21 @@ public final class SchedulingView {
         if (changes.hasServiceChanges()) {
             fleet.setServices(cache.services());
         }
-        changes.drain().forEach(this::reindex);
-    }
+        List<Namespace> namespaces = changes.changedNamespaces();
+changes.drain().forEach(this::reindex);
+if (!namespaces.isEmpty()) { reindexNamespaces(namespaces); }
+}
+
+/** Applies changed quotas and affinity terms without visiting other tenants' placements. */
+private void reindexNamespaces(List<Namespace> namespaces) {
+List<ResourceKey> keys = new ArrayList<>(inFlight.keys());
+namespaces.forEach(namespace -> keys.addAll(cache.keys(ResourceType.PLACEMENTS, namespace)));
+keys.forEach(fleet::remove);
+keys.forEach(quotas::remove);
+affinityIndex.setPolicies(cache.policies().values());
+namespaces.forEach(namespace -> quotas.setQuotas(namespace, cache.quotasOf(namespace)));
+if (affinityIndex.needsRebuild()) { rebuild(); } else { keys.forEach(this::reindex); }
+}
 
     private void rebuild() {
         affinityIndex = workloads.newAffinityIndex();

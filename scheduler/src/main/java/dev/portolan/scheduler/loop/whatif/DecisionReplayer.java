@@ -109,20 +109,10 @@ public final class DecisionReplayer implements PlacementExplainer {
             if (key.type().equals(ResourceType.PLACEMENTS)
                     && event.type() != WatchEvent.Type.DELETED
                     && !key.equals(except)) {
-                Placement other = Placement.read(event.object().content());
-                boolean specChanged =
-                        event.previous()
-                                .map(before ->
-                                        !Placement.read(before.content())
-                                                .spec()
-                                                .equals(other.spec()))
-                                .orElse(true);
-                if (specChanged) {
-                    decisions.add(other);
-                }
-            }
-        }
-        return decisions;
+                Optional<Placement.Spec> before = event.previous().flatMap(object -> LenientReader.read(object, Placement::read)).map(Placement::spec);
+LenientReader.read(event.object(), Placement::read).filter(other -> !before.equals(Optional.of(other.spec()))).ifPresent(decisions::add);
+}}
+return decisions;
     }
 
     /**

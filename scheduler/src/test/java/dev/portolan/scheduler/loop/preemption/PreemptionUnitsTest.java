@@ -28,7 +28,9 @@ class PreemptionUnitsTest {
         assertThat(sizes(deleting, 3)).isEmpty();
     }
 
-    private static Document template(String apiVersion, String kind) {
+    @Test void stopsAtTheLimitOfUnits() { assertThat(sizes(template("apps/v1", "Deployment"), 4)).hasSize(3); }
+
+private static Document template(String apiVersion, String kind) {
         return Document.empty()
                 .edit(root -> {
                     root.put("apiVersion", apiVersion).put("kind", kind);
@@ -38,7 +40,7 @@ class PreemptionUnitsTest {
 
     private static List<Integer> sizes(Document template, int budget) {
         var shares = List.of(new ClusterReplicas(new ClusterName("fra"), 4));
-        return PreemptionUnits.of(template, shares, budget).stream()
+        return PreemptionUnits.of(template, shares, budget, 3).stream()
                 .map(ClusterReplicas::replicas)
                 .toList();
     }

@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop.view;
 
+import org.junit.jupiter.api.Test;
+
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
@@ -85,16 +87,27 @@ final class SchedulingViewTest {
                                         new SchedulingView(
                                                 cache, workloads, inFlight, new ChangeTracker()),
                                         workload));
-                distinctInputs.add(captured);
+                assertThat(incremental.fleetView()).as("services that are no longer used leave no entries").isEqualTo(new SchedulingView(cache, workloads, inFlight, new ChangeTracker()).fleetView());
+distinctInputs.add(captured);
             }
         }
         assertThat(distinctInputs).hasSizeGreaterThan(CHANGE_COUNT / 5);
     }
 
-    private void applyRandomChange(Random random) {
+    @Test void aTenantsQuotaOrAffinityChangeDoesNotRebuildTheView() {
+store(ResourceType.PLACEMENT_POLICIES, SHOP, aPolicy("together").withAffinity("bank", "cluster").document());
+var index = incremental.affinityIndex();
+
+store(ResourceType.PLACEMENT_POLICIES, SHOP, aPolicy("together").withAffinity("zoo", "cluster").document());
+store(ResourceType.PLACEMENT_QUOTAS, SHOP, quota(new Random(1)));
+
+assertThat(incremental.affinityIndex()).isSameAs(index);
+}
+
+private void applyRandomChange(Random random) {
         String name = pick(random, NAMES);
         ResourceKey placement = placement(name, random).key();
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(13)) {
             case 0 -> store(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, cluster(random));
             case 1 -> remove(ResourceKey.of(ResourceType.MEMBER_CLUSTERS, pick(random, CLUSTERS)));
             case 2, 3 -> store(ResourceType.PLACEMENTS, SHOP, document(placement(name, random)));
@@ -109,7 +122,8 @@ final class SchedulingViewTest {
             }
             case 9 -> workloads.forget(placement);
             case 10 -> store(ResourceType.SERVICES, SHOP, service(name));
-            default -> {
+            case 11 -> remove(new ResourceKey(ResourceType.PLACEMENT_QUOTAS, SHOP, "team"));
+default -> {
                 if (random.nextInt(10) == 0) {
                     inFlight.clear();
                 } else if (random.nextBoolean()) {
