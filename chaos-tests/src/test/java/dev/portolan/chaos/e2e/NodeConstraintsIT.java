@@ -76,7 +76,7 @@ affinity:
                         federation
                                 .portolan("explain", "deployment/" + name, "-n", namespace.name())
                                 .success())
-                .contains(reason);
+                .containsIgnoringWhitespaces(reason);
     }
 
     private String clusters(String name) {

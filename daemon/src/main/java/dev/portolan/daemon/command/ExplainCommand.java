@@ -35,6 +35,8 @@ import java.util.concurrent.Callable;
 public final class ExplainCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
+@Mixin private ScoreDetailsOption scores;
+
     @Parameters(
             paramLabel = "KIND/NAME",
             description = "The workload, for example deployment/frontend.")
@@ -117,10 +119,10 @@ public final class ExplainCommand implements Callable<Integer> {
                     revision == 0
                             ? Optional.of(DecisionDetails.dryRun(client, placement))
                             : Optional.empty();
-            return ExplainReport.of(placement, original, current);
+            return ExplainReport.of(placement, original, current, scores.table());
         } catch (ClientException e) {
             printPartialReportNote(e.getMessage());
-            return ExplainReport.of(placement, Optional.empty(), Optional.empty());
+            return ExplainReport.of(placement, Optional.empty(), Optional.empty(), scores.table());
         }
     }
 

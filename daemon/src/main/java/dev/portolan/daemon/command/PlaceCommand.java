@@ -30,6 +30,8 @@ import java.util.concurrent.Callable;
 public final class PlaceCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
+@Mixin private ScoreDetailsOption scores;
+
     @Option(
             names = {"-f", "--filename"},
             paramLabel = "FILE",
@@ -60,17 +62,9 @@ public final class PlaceCommand implements Callable<Integer> {
     private void print(PlacementDecision decision) {
         PrintWriter out = spec.commandLine().getOut();
         DecisionDetails details = DecisionDetails.of(decision);
-        out.printf(
-                "%s/%s %s: %s%n",
-                decision.getWorkload().getKind().toLowerCase(Locale.ROOT),
-                decision.getWorkload().getName(),
-                dryRun ? "would be placed on" : "is placed on",
-                ExplainReport.formatClusters(details.clusters()));
-        out.println("  why      " + decision.getReason());
-        out.println("  policy   " + decision.getPolicy());
-        out.println("  decided  at revision " + details.basedOn());
-        out.println();
-        out.print(ExplainReport.verdictTable(details.verdicts()));
-        out.flush();
+        String title = "%s/%s %s".formatted(decision.getWorkload().getKind().toLowerCase(Locale.ROOT), decision.getWorkload().getName(), dryRun ? "would be placed on" : "is placed on");
+out.println(ExplainReport.header(title, details.clusters(), decision.getReason(), decision.getPolicy(), details.basedOn()));
+out.print(scores.table().format(details.verdicts()));
+out.flush();
     }
 }

@@ -1,5 +1,7 @@
 package dev.portolan.daemon.demo;
 
+import dev.portolan.daemon.report.VerdictTable;
+
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.report.DecisionDetails;
 import dev.portolan.daemon.report.ExplainReport;
@@ -111,10 +113,10 @@ public final class DemoRunner {
             return ExplainReport.of(
                     placement,
                     DecisionDetails.fetchOriginal(demo.placementClient(), placement, Revision.ZERO),
-                    Optional.of(DecisionDetails.dryRun(demo.placementClient(), placement)));
+                    Optional.of(DecisionDetails.dryRun(demo.placementClient(), placement)), VerdictTable.BRIEF);
         } catch (ClientException e) {
             narrator.printDetail("only the top-ranked clusters are shown: " + e.getMessage());
-            return ExplainReport.of(placement, Optional.empty(), Optional.empty());
+            return ExplainReport.of(placement, Optional.empty(), Optional.empty(), VerdictTable.BRIEF);
         }
     }
 

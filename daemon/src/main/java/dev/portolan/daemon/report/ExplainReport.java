@@ -1,5 +1,7 @@
 package dev.portolan.daemon.report;
 
+import dev.portolan.model.resource.Revision;
+
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
@@ -27,93 +29,39 @@ public final class ExplainReport {
      *     stored in the Placement are used
      * @param current a dry run against the current state; empty if unavailable or not requested
      */
-    public static String of(
-            Placement placement,
-            Optional<DecisionDetails> original,
-            Optional<DecisionDetails> current) {
-        List<PlacementVerdict> originalVerdicts =
-                original.map(DecisionDetails::verdicts).orElse(placement.status().verdicts());
-        StringBuilder text = new StringBuilder();
-        Placement.Spec spec = placement.spec();
-        text.append(spec.workload().kind().toLowerCase(Locale.ROOT))
-                .append('/')
-                .append(spec.workload().name());
-        if (!placement.namespace().isNone()) {
-            text.append(" in ").append(placement.namespace());
-        }
-        text.append(": ").append(formatClusters(spec.clusters())).append('\n');
-        text.append("  why      ").append(placement.status().reason()).append('\n');
-        text.append("  policy   ").append(spec.policy()).append('\n');
-        text.append("  decided  at revision ").append(spec.basedOn()).append('\n');
-        text.append(
-                current.map(dryRun -> compareWithCurrent(placement, originalVerdicts, dryRun))
-                        .orElseGet(() -> "\n" + verdictTable(originalVerdicts)));
-        placement.status().clusters().stream()
-                .filter(cluster -> !cluster.message().isEmpty())
-                .forEach(cluster ->
-                        text.append("  ! ")
-                                .append(cluster.cluster())
-                                .append(": ")
-                                .append(cluster.message())
-                                .append('\n'));
-        if (placement.status().history().size() > 1) {
-            text.append("\n  earlier decisions\n");
-            placement.status().history().stream()
-                    .skip(1)
-                    .forEach(decision ->
-                            text.append("    ")
-                                    .append(decision.at())
-                                    .append("  ")
-                                    .append(formatClusters(decision.clusters()))
-                                    .append("  ")
-                                    .append(decision.reason())
-                                    .append('\n'));
-        }
-        return text.toString();
-    }
+    public static String of(Placement placement, Optional<DecisionDetails> original, Optional<DecisionDetails> current, VerdictTable table) {
+Placement.Spec spec = placement.spec();
+Placement.Status status = placement.status();
+String originalScores = table.format(original.map(DecisionDetails::verdicts).orElse(status.verdicts()));
+String title = placement.workload() + (placement.namespace().isNone() ? "" : " in " + placement.namespace());
+var text = new StringBuilder(header(title, spec.clusters(), status.reason(), spec.policy(), spec.basedOn()));
+text.append(current.map(dryRun -> compareWithCurrent(spec, originalScores, dryRun, table)).orElse("\n" + originalScores));
+for (Placement.ClusterStatus cluster : status.clusters()) {
+if (!cluster.message().isEmpty()) { text.append(WrappedText.of("  ! ", cluster.cluster() + ": " + cluster.message())); }
+}
+if (status.history().size() > 1) {
+text.append("\n  earlier decisions\n");
+for (Placement.Decision earlier : status.history().subList(1, status.history().size())) {
+text.append(WrappedText.of("    " + earlier.at() + "  ", formatClusters(earlier.clusters()) + "  " + earlier.reason()));
+}
+}
+return text.toString();
+}
 
-    private static String compareWithCurrent(
-            Placement placement, List<PlacementVerdict> originalVerdicts, DecisionDetails current) {
-        if (Set.copyOf(current.clusters()).equals(Set.copyOf(placement.spec().clusters()))) {
-            return "  now      unchanged; scores at revision "
-                    + current.basedOn()
-                    + ":\n\n"
-                    + verdictTable(current.verdicts());
-        }
-        return "  now      "
-                + formatClusters(current.clusters())
-                + " would be chosen at revision "
-                + current.basedOn()
-                + "; the workload is rescheduled when an input changes\n\n  scores at revision "
-                + placement.spec().basedOn()
-                + "\n"
-                + verdictTable(originalVerdicts)
-                + "\n  scores at revision "
-                + current.basedOn()
-                + "\n"
-                + verdictTable(current.verdicts());
-    }
+/** Returns the lines that introduce a decision, wrapped at 120 characters. */
+public static String header(String title, List<ClusterReplicas> clusters, String reason, String policy, Revision basedOn) {
+return WrappedText.of("", title + ": " + formatClusters(clusters)) + WrappedText.of("  why      ", reason) + WrappedText.of("  policy   ", policy) + WrappedText.of("  decided  ", "at revision " + basedOn);
+}
 
-    /**
-     * Returns a table with one row per cluster, ordered by assigned replicas and then by score.
-     * Rejected clusters come last.
-     */
-    public static String verdictTable(List<PlacementVerdict> verdicts) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("CLUSTER", "REPLICAS", "FITS", "SCORE", "WHY"));
-        verdicts.stream()
-                .sorted((a, b) ->
-                        a.replicas() != b.replicas()
-                                ? Integer.compare(b.replicas(), a.replicas())
-                                : a.refusedBy().isEmpty() != b.refusedBy().isEmpty()
-                                        ? Boolean.compare(
-                                                !a.refusedBy().isEmpty(), !b.refusedBy().isEmpty())
-                                        : Double.compare(b.total(), a.total()))
-                .forEach(verdict -> rows.add(row(verdict)));
-        return table(rows);
-    }
+private static String compareWithCurrent(Placement.Spec spec, String originalScores, DecisionDetails current, VerdictTable table) {
+String currentScores = table.format(current.verdicts());
+if (Set.copyOf(current.clusters()).equals(Set.copyOf(spec.clusters()))) {
+return "  now      unchanged; scores at revision %s:\n\n%s".formatted(current.basedOn(), currentScores);
+}
+return WrappedText.of("  now      ", formatClusters(current.clusters()) + " would be chosen at revision " + current.basedOn() + "; the workload is rescheduled when an input changes") + "\n  scores at revision %s\n%s".formatted(spec.basedOn(), originalScores) + "\n  scores at revision %s\n%s".formatted(current.basedOn(), currentScores);
+}
 
-    /**
+/**
      * Returns text such as {@code aws-frankfurt=2, gcp-london=1}, or {@code nowhere} for an empty
      * list.
      */
@@ -150,28 +98,4 @@ public final class ExplainReport {
         return text.toString();
     }
 
-    private static List<String> row(PlacementVerdict verdict) {
-        if (!verdict.refusedBy().isEmpty()) {
-            return List.of(
-                    verdict.cluster().value(),
-                    verdict.replicas() == 0 ? "-" : Integer.toString(verdict.replicas()),
-                    verdict.fits() < 0 ? "-" : Integer.toString(verdict.fits()),
-                    "-",
-                    "refused by " + verdict.refusedBy() + ": " + verdict.reason());
-        }
-        String scores =
-                verdict.scores().stream()
-                        .map(score ->
-                                "%s %.0f (%s)"
-                                        .formatted(score.name(), score.value(), score.detail()))
-                        .collect(Collectors.joining(", "));
-        return List.of(
-                verdict.cluster().value(),
-                Integer.toString(verdict.replicas()),
-                verdict.fits() < 0 ? "-" : Integer.toString(verdict.fits()),
-                "%.1f".formatted(verdict.total()),
-                verdict.reason().isEmpty()
-                        ? scores
-                        : verdict.reason() + (scores.isEmpty() ? "" : "; " + scores));
     }
-}

@@ -1,5 +1,10 @@
 package dev.portolan.daemon.report;
 
+import dev.portolan.scheduler.SchedulerProfile;
+import org.junit.jupiter.params.provider.EnumSource;
+import java.util.Locale;
+import org.junit.jupiter.params.ParameterizedTest;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -41,8 +46,7 @@ class ExplainReportTest {
         assertThat(
                         ExplainReport.of(
                                 placement(List.of(refused, chosen), List.of()),
-                                Optional.empty(),
-                                Optional.empty()))
+                                Optional.empty(), Optional.empty(), VerdictTable.BRIEF))
                 .isEqualTo(
                         """
                         deployment/cart in boutique: aws-frankfurt=2
@@ -50,9 +54,11 @@ class ExplainReportTest {
                           policy   PlacementPolicy boutique/web
                           decided  at revision 17
 
-                          CLUSTER        REPLICAS  FITS  SCORE  WHY
-                          aws-frankfurt  2         40    87.3   latency 91 (11.3 ms to the clients)
-                          gcp-tokyo      -         -     -      refused by affinity: label area is apac, not emea
+                          CLUSTER        REPLICAS  FITS  SCORE  LATENCY
+                          aws-frankfurt  2         40    87.3   91
+                          gcp-tokyo      -         -     -      -
+
+                          gcp-tokyo: refused by affinity: label area is apac, not emea
                         """);
     }
 
@@ -65,14 +71,17 @@ class ExplainReportTest {
                         List.of(new ClusterReplicas(FRA, 2)),
                         List.of(verdict(FRA, "17.1 ms to redis")));
 
-        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current)))
+        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current), VerdictTable.DETAILED))
                 .contains(
                         """
                           decided  at revision 17
                           now      unchanged; scores at revision 40:
 
-                          CLUSTER        REPLICAS  FITS  SCORE  WHY
-                          aws-frankfurt  2         40    87.3   latency 91 (17.1 ms to redis)
+                          CLUSTER        REPLICAS  FITS  SCORE  LATENCY
+                          aws-frankfurt  2         40    87.3   91
+
+                          aws-frankfurt: gets 2 of 2
+                            latency 91, weight 2.0: 17.1 ms to redis
                         """)
                 .doesNotContain("0.0 ms to redis");
     }
@@ -86,7 +95,7 @@ class ExplainReportTest {
                         List.of(new ClusterReplicas(TYO, 2)),
                         List.of(verdict(TYO, "0.0 ms to redis, which has moved")));
 
-        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current)))
+        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current), VerdictTable.DETAILED))
                 .startsWith("deployment/cart in boutique: aws-frankfurt=2\n")
                 .contains(
                         "now      gcp-tokyo=2 would be chosen at revision 40; the workload is"
@@ -114,22 +123,34 @@ class ExplainReportTest {
         assertThat(
                         ExplainReport.of(
                                 placement(List.of(), List.of(current, previous)),
-                                Optional.empty(),
-                                Optional.empty()))
+                                Optional.empty(), Optional.empty(), VerdictTable.BRIEF))
                 .contains(
                         "earlier decisions\n"
                                 + "    2026-01-01T00:00:00Z  gcp-tokyo=2  first placement\n");
     }
 
-    private static PlacementVerdict verdict(ClusterName cluster, String detail) {
+    @ParameterizedTest @EnumSource
+void fitsEveryScoreAndLongTextsInto120Columns(VerdictTable table) {
+var cluster = new ClusterName("c".repeat(63));
+String reason = "some words ".repeat(20) + "x".repeat(130);
+var scores = SchedulerProfile.standard().scorers().stream().map(scorer -> new PlacementVerdict.Score(scorer.name(), 100, 1, reason)).toList();
+var verdicts = List.of(new PlacementVerdict(cluster, 0, 40, 100, scores, "", reason));
+var clusters = List.of(new ClusterReplicas(cluster, 2));
+var earlier = new Placement.Decision(Instant.EPOCH, clusters, reason);
+
+String report = ExplainReport.of(placement(verdicts, List.of(earlier, earlier)), Optional.empty(), Optional.of(new DecisionDetails(new Revision(40), clusters, verdicts)), table);
+
+assertThat(report.lines()).allMatch(line -> line.length() <= 120);
+assertThat(report).containsIgnoringWhitespaces(cluster + ": " + reason).contains(scores.stream().map(score -> score.name().toUpperCase(Locale.ROOT)).toList());
+}
+
+private static PlacementVerdict verdict(ClusterName cluster, String detail) {
         return new PlacementVerdict(
                 cluster,
                 2,
                 40,
                 87.25,
-                List.of(new PlacementVerdict.Score("latency", 91, 2, detail)),
-                "",
-                "");
+                List.of(new PlacementVerdict.Score("latency", 91, 2, detail)), "", "gets 2 of 2");
     }
 
     private static Placement placement(
