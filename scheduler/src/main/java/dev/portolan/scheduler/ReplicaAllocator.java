@@ -170,22 +170,9 @@ final class ReplicaAllocator {
         return new TopologySpreader(
                 ranking,
                 rule.avoidDisruption() ? new NonDisruptiveDivision(division) : division,
-                spreadLevels(),
+                SpreadTopology.levelsOf(policy),
                 weights(),
                 rule);
-    }
-
-    /** Returns the spread rules, outermost first. The last one is always by cluster. */
-    private List<SpreadRule> spreadLevels() {
-        if (policy.spread().isEmpty()) {
-            return List.of(
-                    new SpreadRule(SpreadRule.CLUSTER, rule.minClusters(), rule.maxClusters(), 0));
-        }
-        List<SpreadRule> levels = new ArrayList<>(policy.spread());
-        if (!levels.getLast().by().equals(SpreadRule.CLUSTER)) {
-            levels.add(new SpreadRule(SpreadRule.CLUSTER, 0, 0, 0));
-        }
-        return levels;
     }
 
     /**

@@ -65,7 +65,7 @@ public final class RuleViolationCounter {
             BitSet allowed,
             BitSet leaving,
             int currentClusterCount) {
-        this.levels = levels(policy);
+        this.levels = SpreadTopology.levelsOf(policy);
         this.division = policy.replicas().division();
         this.currentClusterCount = currentClusterCount;
         this.groupOf = new int[levels.size()][];
@@ -156,20 +156,6 @@ public final class RuleViolationCounter {
                                 currentClusterCount)
                         .countViolations(shares)
                 : 0;
-    }
-
-    /** Returns the spread rules, outermost first. The last one is always by cluster. */
-    private static List<SpreadRule> levels(PlacementPolicy.Spec policy) {
-        ReplicaRule rule = policy.replicas();
-        if (policy.spread().isEmpty()) {
-            return List.of(
-                    new SpreadRule(SpreadRule.CLUSTER, rule.minClusters(), rule.maxClusters(), 0));
-        }
-        List<SpreadRule> levels = new ArrayList<>(policy.spread());
-        if (!levels.getLast().by().equals(SpreadRule.CLUSTER)) {
-            levels.add(new SpreadRule(SpreadRule.CLUSTER, 0, 0, 0));
-        }
-        return levels;
     }
 
     private int[] nestedGroups(int level, int[] domains) {

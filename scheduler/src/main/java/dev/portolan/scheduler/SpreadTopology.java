@@ -1,5 +1,8 @@
 package dev.portolan.scheduler;
 
+import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.policy.PlacementPolicy;
+
 import dev.portolan.model.policy.SpreadRule;
 import dev.portolan.scheduler.fleet.FleetIndex;
 
@@ -27,7 +30,21 @@ record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
         return groups.values().stream().map(group -> group.build().toArray()).toList();
     }
 
-    /**
+/** Returns the spread rules, outermost first. The last one is always by cluster. */
+    static List<SpreadRule> levelsOf(PlacementPolicy.Spec policy) {
+        ReplicaRule rule = policy.replicas();
+        if (policy.spread().isEmpty()) {
+            return List.of(
+                    new SpreadRule(SpreadRule.CLUSTER, rule.minClusters(), rule.maxClusters(), 0));
+        }
+        List<SpreadRule> levels = new ArrayList<>(policy.spread());
+        if (!levels.getLast().by().equals(SpreadRule.CLUSTER)) {
+            levels.add(new SpreadRule(SpreadRule.CLUSTER, 0, 0, 0));
+        }
+        return levels;
+    }
+
+        /**
      * Returns the largest sum of {@code perCluster} that the {@code maxGroups} limits from {@code
      * level} inward allow.
      */

@@ -259,7 +259,7 @@ final class RandomPlacementScenario {
         }
         if (random.nextInt(3) == 0) {
             for (int c = random.nextInt(3); c < clusters; c++) {
-                policy.withWeights(random.nextInt(6), "c" + c);
+                policy.withClusterWeight(random.nextInt(6), "c" + c);
             }
         }
         spread(random, policy);

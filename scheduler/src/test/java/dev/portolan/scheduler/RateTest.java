@@ -56,7 +56,7 @@ final class RateTest {
                                 .requestWith(
                                         aPolicy("all")
                                                 .dividing(Division.Pack)
-                                                .withWeights(cost, carbon)),
+                                                .withCostAndCarbonWeights(cost, carbon)),
                         Instant.EPOCH);
     }
 

@@ -181,7 +181,7 @@ final class ReplicaPreferenceConformanceTest {
 
     private static void applyPreference(
             PolicyFixture policy, JsonNode preference, String... clusters) {
-        policy.withWeights(preference.path("weight").asInt(), clusters);
+        policy.withClusterWeight(preference.path("weight").asInt(), clusters);
         policy.withReplicaLimits(
                 preference.path("minReplicas").asInt(),
                 preference.path("maxReplicas").asInt(),

@@ -250,8 +250,8 @@ final class SchedulerTest {
                                 .requestWith(
                                         aPolicy("p")
                                                 .dividing(Division.Weighted)
-                                                .withWeights(2, "a")
-                                                .withWeights(1, "b")));
+                                                .withClusterWeight(2, "a")
+                                                .withClusterWeight(1, "b")));
 
         assertThat(shares(plan)).isEqualTo(Map.of("a", 4, "b", 2));
         assertThat(verdict(plan, "c").reason())

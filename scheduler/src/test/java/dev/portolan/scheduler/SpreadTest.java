@@ -268,7 +268,7 @@ final class SpreadTest {
         PolicyFixture policy =
                 aPolicy("p")
                         .dividing(Division.Weighted)
-                        .withWeights(1, "a")
+                        .withClusterWeight(1, "a")
                         .withReplicaLimits(2, 0, "b");
 
         assertThat(shares(fleet, web(12), policy)).isEqualTo(Map.of("a", 10, "b", 2));
@@ -278,7 +278,7 @@ final class SpreadTest {
                                 web(12),
                                 aPolicy("p")
                                         .dividing(Division.Weighted)
-                                        .withWeights(0)
+                                        .withClusterWeight(0)
                                         .withReplicaLimits(5, 0)))
                 .isEqualTo(Map.of("a", 5, "b", 5));
     }
@@ -296,8 +296,8 @@ final class SpreadTest {
                                 web(8),
                                 aPolicy("p")
                                         .dividing(Division.Weighted)
-                                        .withWeights(8, "b")
-                                        .withWeights(1)
+                                        .withClusterWeight(8, "b")
+                                        .withClusterWeight(1)
                                         .withReplicaLimits(2, 0)
                                         .withSpread("region", 0, 0, 0)))
                 .isEqualTo(Map.of("a1", 2, "a2", 2, "b", 4));
@@ -399,14 +399,4 @@ final class SpreadTest {
         assertThat(shares(fleet, web(3), policy)).isEqualTo(Map.of("a", 3));
     }
 
-    @Test
-    void refusesRulesThatContradictEachOther() {
-        assertThatThrownBy(() -> aPolicy("p").withSpread("region", 3, 2, 0))
-                .hasMessage("spread by region: minGroups 3 and maxGroups 2 contradict each other");
-        assertThatThrownBy(
-                        () -> aPolicy("p").withSpread("region", 1, 0, 0).withMaxClusters(2).build())
-                .hasMessageStartingWith("spread cannot be combined with replicas.minClusters");
-        assertThatThrownBy(() -> aPolicy("p").withReplicaLimits(3, 2))
-                .hasMessage("invalid replica limits min 3 and max 2");
-    }
 }

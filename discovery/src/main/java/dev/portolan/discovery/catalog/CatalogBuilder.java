@@ -49,7 +49,7 @@ public final class CatalogBuilder {
 
     private record ReportSource(ServiceName service, ClusterName cluster) {}
 
-    private final ServiceTableBuilder services = new ServiceTableBuilder(ServiceTable.EMPTY);
+    private final ServiceTableBuilder services = new ServiceTableBuilder();
 
     /**
      * The service and cluster of each report whose name does not follow {@link MemberService#key}.

@@ -20,12 +20,8 @@ import java.util.TreeSet;
  * once for each occurrence of the address in a report. Not thread-safe.
  */
 final class ReverseIndexBuilder {
-    private final RecordTableBuilder index;
+    private final RecordTableBuilder index = new RecordTableBuilder();
     private final PackedRecordWriter writer = new PackedRecordWriter();
-
-    ReverseIndexBuilder(RecordTable table) {
-        this.index = new RecordTableBuilder(table);
-    }
 
     /** Returns the distinct key hashes of the services that use an address. */
     static Set<Integer> find(RecordTable index, byte[] address) {

@@ -121,7 +121,7 @@ public final class ServiceCatalog {
             NetworkPaths paths,
             SlowStart slowStart,
             Instant now) {
-        var builder = new ServiceTableBuilder(ServiceTable.EMPTY);
+        var builder = new ServiceTableBuilder();
         Map<ClusterName, MemberAvailability> availability = new HashMap<>();
         for (ImportedService service : services) {
             builder.putExport(service.name(), Instant.EPOCH, revision);

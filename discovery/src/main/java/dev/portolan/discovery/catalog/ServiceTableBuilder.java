@@ -22,9 +22,9 @@ import java.util.Map;
  */
 final class ServiceTableBuilder {
     private final ServiceChangeTracker changeTracker = new ServiceChangeTracker();
-    private final RecordTableBuilder services;
-    private final ReverseIndexBuilder reverseIndex;
-    private final List<ClusterName> clusters;
+    private final RecordTableBuilder services = new RecordTableBuilder();
+    private final ReverseIndexBuilder reverseIndex = new ReverseIndexBuilder();
+    private final List<ClusterName> clusters = new ArrayList<>();
     private final Map<String, Integer> clusterIds = new HashMap<>();
 
     /** The number of exported services in each namespace. */
@@ -32,18 +32,6 @@ final class ServiceTableBuilder {
 
     private final PackedRecordWriter writer = new PackedRecordWriter();
     private int size;
-
-    /** Creates a builder that starts with the table's contents. */
-    ServiceTableBuilder(ServiceTable table) {
-        this.services = new RecordTableBuilder(table.services());
-        this.reverseIndex = new ReverseIndexBuilder(table.reverseIndex());
-        this.clusters = new ArrayList<>(table.clusters());
-        for (ClusterName cluster : clusters) {
-            clusterIds.put(cluster.value(), clusterIds.size());
-        }
-        this.size = table.size();
-        table.forEachName(service -> serviceCounts.merge(service.namespace(), 1, Integer::sum));
-    }
 
     /**
      * The parsed record of one service.

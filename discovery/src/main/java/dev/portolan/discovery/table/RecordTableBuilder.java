@@ -26,7 +26,7 @@ public final class RecordTableBuilder {
     private int size;
 
     /** Random, so that tenants cannot choose names that share a page. */
-    private long seed = new SecureRandom().nextLong() >>> 1;
+    private final long seed = new SecureRandom().nextLong() >>> 1;
 
     public RecordTableBuilder() {
         this.segments = new byte[1][][];
@@ -34,23 +34,6 @@ public final class RecordTableBuilder {
         this.segmentOwned = new boolean[] {true};
         this.pageCount = 1;
         this.segments[0][0] = RecordPage.EMPTY;
-    }
-
-    /** Creates a builder that starts with the table's contents. */
-    public RecordTableBuilder(RecordTable table) {
-        this();
-        int segmentCount =
-                (table.pageCount() + RecordTable.PAGES_PER_SEGMENT - 1)
-                        >>> RecordTable.SEGMENT_BITS;
-        segments = new byte[segmentCount][RecordTable.PAGES_PER_SEGMENT][];
-        segmentOwned = new boolean[segmentCount];
-        Arrays.fill(segmentOwned, true);
-        pageCount = table.pageCount();
-        size = table.size();
-        seed = table.seed();
-        for (int i = 0; i < pageCount; i++) {
-            setPage(i, table.page(i));
-        }
     }
 
     /**

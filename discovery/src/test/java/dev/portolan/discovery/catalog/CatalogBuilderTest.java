@@ -1,5 +1,9 @@
 package dev.portolan.discovery.catalog;
 
+import static dev.portolan.discovery.catalog.CatalogManifests.exportJson;
+import static dev.portolan.discovery.catalog.CatalogManifests.memberJson;
+import static dev.portolan.discovery.catalog.CatalogManifests.memberServiceJson;
+import static dev.portolan.discovery.catalog.CatalogManifests.readyServiceJson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -278,11 +282,6 @@ class CatalogBuilderTest {
                 .toList();
     }
 
-    private static String readyServiceJson(String cluster) {
-        return memberServiceJson(
-                cluster,
-                "\"clusterIps\":[\"10.41.0.9\"],\"endpoints\":[{\"address\":\"10.1.0.1\",\"ready\":true}]");
-    }
 
     /** Applies the changes in random order, then replays them. */
     @ParameterizedTest
@@ -430,28 +429,4 @@ class CatalogBuilderTest {
         return new ResourceKey(type, CART.namespace(), name);
     }
 
-    private static String exportJson() {
-        return "{\"metadata\":{\"namespace\":\"boutique\",\"name\":\"cart\"}}";
-    }
-
-    private static String memberServiceJson(String cluster, String specFields) {
-        return """
-        {"metadata":{"namespace":"boutique","name":"cart.%s"},
-         "spec":{"service":"cart","cluster":"%s",%s}}
-        """
-                .formatted(cluster, cluster, specFields);
-    }
-
-    private static String memberJson(String name, String ready) {
-        return memberJson(name, ready, Instant.parse("2026-01-01T00:00:00Z"));
-    }
-
-    private static String memberJson(String name, String ready, Instant since) {
-        return """
-        {"metadata":{"name":"%s"},"spec":{"endpoint":"https://127.0.0.1:6443"},
-         "status":{"conditions":[{"type":"Ready","status":"%s","reason":"","message":"",
-          "lastTransitionTime":"%s"}]}}
-        """
-                .formatted(name, ready, since);
-    }
 }

@@ -56,7 +56,7 @@ class RecordTableTest {
             }
             if (step % 5_000 == 4_999) {
                 snapshots.put(builder.build(), Map.copyOf(model));
-                builder = random.nextBoolean() ? builder : new RecordTableBuilder(builder.build());
+                
             }
         }
         snapshots.forEach((table, expected) -> {

@@ -39,7 +39,10 @@ public record Taint(String key, String value, Effect effect) {
         return Stream.of(Effect.values()).filter(effect -> effect.name().equals(name)).findFirst();
     }
 
-    private static String orEmpty(@Nullable String text) {
+    /** Returns the taint in kubectl's notation, {@code key=value:effect}. */
+public String display() { return key + (value.isEmpty() ? "" : "=" + value) + ":" + effect; }
+
+private static String orEmpty(@Nullable String text) {
         return text == null ? "" : text;
     }
 }

@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.filter;
 
+import dev.portolan.model.cluster.Taint;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.workload.NodeConstraints;
@@ -45,11 +47,7 @@ public final class NodeFilter implements ClusterFilter {
                 pools.stream()
                         .flatMap(pool -> pool.taints().stream())
                         .filter(taint -> !constraints.tolerates(taint))
-                        .map(taint ->
-                                taint.key()
-                                        + (taint.value().isEmpty() ? "" : "=" + taint.value())
-                                        + ":"
-                                        + taint.effect())
+                        .map(Taint::display)
                         .distinct()
                         .collect(Collectors.joining(", "));
         return "the matching nodes of "

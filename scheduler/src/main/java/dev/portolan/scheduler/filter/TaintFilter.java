@@ -35,7 +35,7 @@ public final class TaintFilter implements ClusterFilter {
                 .map(taint ->
                         context.member(cluster).name()
                                 + " has the taint "
-                                + format(taint)
+                                + taint.display()
                                 + ", which "
                                 + context.request().policy().display()
                                 + " does not tolerate")
@@ -61,10 +61,4 @@ public final class TaintFilter implements ClusterFilter {
         return strictest;
     }
 
-    private static String format(Taint taint) {
-        return taint.key()
-                + (taint.value().isEmpty() ? "" : "=" + taint.value())
-                + ":"
-                + taint.effect();
     }
-}

@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.loop;
 
+import java.util.function.Predicate;
+
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
@@ -45,18 +47,14 @@ public final class InitialPlacementBatch implements BatchOptimizer.TentativeSche
     }
 
     /**
-     * Decides whether to schedule a workload now. Called in scheduling order, after the earlier
-     * workloads have their reservations.
-     */
-    public interface ReadinessCheck {
-        boolean isReady(ResourceKey placement);
-    }
-
-    /** Returns a plan for each ready workload, in the given order. */
-    public Map<ResourceKey, Plan> schedule(List<ResourceKey> order, ReadinessCheck readiness) {
+ * Returns a plan for each ready workload, in the given order.
+ *
+ * @param isReady called in that order, after the earlier workloads have their reservations
+ */
+public Map<ResourceKey, Plan> schedule(List<ResourceKey> order, Predicate<ResourceKey> isReady) {
         Map<ResourceKey, Plan> plans = new LinkedHashMap<>();
         for (ResourceKey key : order) {
-            if (readiness.isReady(key)) {
+            if (isReady.test(key)) {
                 Plan plan = decide(key);
                 reserve(key, plan);
                 plans.put(key, plan);

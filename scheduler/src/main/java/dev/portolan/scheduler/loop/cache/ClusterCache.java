@@ -179,14 +179,9 @@ public final class ClusterCache {
      */
     private static Placement readPlacement(Document document) {
         Placement placement = Placement.read(document);
-        var _ =
-                placement
-                        .spec()
-                        .request()
-                        .times(
-                                placement.spec().clusters().stream()
-                                        .mapToLong(ClusterReplicas::replicas)
-                                        .sum());
+        long replicas = placement.spec().clusters().stream().mapToLong(ClusterReplicas::replicas).sum();
+var _ =
+                placement.spec().request().times(replicas);
         return placement;
     }
 
@@ -263,9 +258,12 @@ public final class ClusterCache {
 public List<ResourceKey> keys(ResourceType type, Namespace namespace) { return slice(objects, type, namespace).map(StoredObject::key).toList(); }
 
 private static <T> Stream<T> slice(SortedMap<ResourceKey, T> index, ResourceType type, Namespace namespace) {
-// Bounded at both ends, because a stream over a submap counts its entries first.
-return index.subMap(new ResourceKey(type, namespace, ""), new ResourceKey(type, namespace, "\uffff")).values().stream();
+Stream.Builder<T> found = Stream.builder();
+for (var entry : index.tailMap(new ResourceKey(type, namespace, "")).entrySet()) {
+if (!entry.getKey().type().equals(type) || !entry.getKey().namespace().equals(namespace)) { break; }
+found.add(entry.getValue());
 }
+return found.build();}
 
 public Map<ClusterName, MemberCluster> members() {
         return members;
