@@ -1,5 +1,7 @@
 package dev.portolan.model.placement;
 
+import dev.portolan.model.resource.ImmutableCopy;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.workload.WorkloadRef;
 
@@ -26,7 +28,7 @@ public record RelatedWorkload(
         boolean requiresColocation,
         List<String> antiAffinityKeys) {
     public RelatedWorkload {
-        labels = Map.copyOf(labels);
+        labels = ImmutableCopy.of(labels);
         clusters = List.copyOf(clusters);
         antiAffinityKeys = List.copyOf(antiAffinityKeys);
     }

@@ -1,5 +1,7 @@
 package dev.portolan.model.workload;
 
+import dev.portolan.model.resource.ImmutableCopy;
+
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
@@ -52,7 +54,7 @@ public record Workload(
             throw new IllegalArgumentException(
                     ref + ": replicas must not be negative, but are " + replicas);
         }
-        labels = Map.copyOf(labels);
+        labels = ImmutableCopy.of(labels);
         apis = Set.copyOf(apis);
         volumes = List.copyOf(volumes);
         calls = List.copyOf(calls);
