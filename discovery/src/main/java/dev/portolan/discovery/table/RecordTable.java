@@ -123,13 +123,7 @@ public final class RecordTable {
         return segments[pageIndex >>> SEGMENT_BITS][pageIndex & (PAGES_PER_SEGMENT - 1)];
     }
 
-    long seed() {
-        return seed;
-    }
 
-    int pageCount() {
-        return pageCount;
-    }
 
     /**
      * Returns the page index for a hash. Adding a page splits only one existing page (Litwin,

@@ -1,5 +1,6 @@
 package dev.portolan.discovery.catalog;
 
+import static dev.portolan.model.resource.ResourceType.MEMBER_SERVICES;
 import static dev.portolan.discovery.catalog.CatalogManifests.exportJson;
 import static dev.portolan.discovery.catalog.CatalogManifests.memberJson;
 import static dev.portolan.discovery.catalog.CatalogManifests.memberServiceJson;
@@ -51,11 +52,7 @@ class CatalogBuilderTest {
     void aStartTimeInTheFutureDoesNotFreezeOtherMembers() {
         builder = new CatalogBuilder(new SlowStart(Duration.ofSeconds(90)));
         Instant recoveredAt = Instant.parse("2026-01-02T00:00:00Z");
-        put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(ResourceType.MEMBER_SERVICES, readyServiceJson("fra"));
-        put(ResourceType.MEMBER_SERVICES, readyServiceJson("dub"));
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));
+        exportWithRecoveredMember(recoveredAt);
         put(
                 ResourceType.MEMBER_CLUSTERS,
                 memberJson("sin", "True", Instant.parse("9000-01-01T00:00:00Z")));
@@ -67,7 +64,7 @@ class CatalogBuilderTest {
     @Test
     void aServiceNeedsAnExportAndAMemberThatHasIt() {
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         assertThat(build().find(CART)).isEmpty();
 
@@ -82,10 +79,10 @@ class CatalogBuilderTest {
     void aMemberThatOnlyImportsIsNoExporter() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("fra", "\"importIps\":[\"10.41.0.7\"]"));
 
         ImportedService cart = build().find(CART).orElseThrow();
@@ -101,7 +98,7 @@ class CatalogBuilderTest {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson(
                         "fra",
                         "\"clusterIps\":[\"10.41.0.9\"],"
@@ -124,7 +121,7 @@ class CatalogBuilderTest {
     void exporterReadinessFollowsItsMember() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
         assertThat(build().find(CART).orElseThrow().exporters().getFirst().availability().ready())
@@ -144,13 +141,13 @@ class CatalogBuilderTest {
     void removingAReportRemovesItsExporter() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
 
-        builder.remove(key(ResourceType.MEMBER_SERVICES, "cart.fra"), new Revision(++revision));
+        builder.remove(key(MEMBER_SERVICES, "cart.fra"), new Revision(++revision));
 
         assertThat(build().find(CART).orElseThrow().exporters())
                 .extracting(ServiceExporter::cluster)
@@ -161,12 +158,12 @@ class CatalogBuilderTest {
     void malformedObjectKeepsThePreviousVersion() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
 
         assertThatThrownBy(() ->
                         put(
-                                ResourceType.MEMBER_SERVICES,
+                                MEMBER_SERVICES,
                                 memberServiceJson("fra", "\"endpoints\":7")))
                 .isInstanceOf(DocumentException.class);
 
@@ -177,7 +174,7 @@ class CatalogBuilderTest {
     void builtCatalogIsUnaffectedByLaterChanges() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson(
                         "fra", "\"importIps\":[\"10.41.0.7\"],\"clusterIps\":[\"10.41.0.9\"]"));
         ServiceCatalog before = build();
@@ -193,12 +190,12 @@ class CatalogBuilderTest {
     @Test
     void localExportWorksWithoutAFederationWideExport() {
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson(
                         "fra",
                         "\"clusterIps\":[\"10.41.0.9\"],\"exportedAt\":\"2026-01-01T00:00:00Z\""));
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
 
         assertThat(build().find(CART).orElseThrow().exporters())
@@ -213,11 +210,11 @@ class CatalogBuilderTest {
     void oldestExportWinsRegardlessOfArrivalOrder() {
         String exported = "\"exportedAt\":\"2026-01-0%dT00:00:00Z\"";
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson(
                         "fra", "\"clusterIps\":[\"10.41.0.9\"]," + exported.formatted(2)));
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("dub", "\"headless\":true," + exported.formatted(1)));
 
         ImportedService cart = build().find(CART).orElseThrow();
@@ -230,32 +227,27 @@ class CatalogBuilderTest {
 
     @Test
     void recoveredMemberRegainsTrafficInSteps() {
-        var slowStartBuilder = new CatalogBuilder(new SlowStart(Duration.ofSeconds(90)));
-        builder = slowStartBuilder;
+        builder = new CatalogBuilder(new SlowStart(Duration.ofSeconds(90)));
         Instant recoveredAt = Instant.parse("2026-01-02T00:00:00Z");
-        put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(ResourceType.MEMBER_SERVICES, readyServiceJson("fra"));
-        put(ResourceType.MEMBER_SERVICES, readyServiceJson("dub"));
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));
+        exportWithRecoveredMember(recoveredAt);
 
         assertThat(shares(recoveredAt)).containsExactly(1, SlowStart.FULL_SHARE);
-        assertThat(slowStartBuilder.nextRebuildAt()).contains(recoveredAt.plusSeconds(10));
+        assertThat(builder.nextRebuildAt()).contains(recoveredAt.plusSeconds(10));
         assertThat(shares(recoveredAt.plusSeconds(9)))
                 .as("before the first step ends")
                 .containsExactly(1, SlowStart.FULL_SHARE);
         assertThat(shares(recoveredAt.plusSeconds(10))).containsExactly(2, SlowStart.FULL_SHARE);
         assertThat(shares(recoveredAt.plusSeconds(55))).containsExactly(6, SlowStart.FULL_SHARE);
-        assertThat(slowStartBuilder.nextRebuildAt()).contains(recoveredAt.plusSeconds(60));
+        assertThat(builder.nextRebuildAt()).contains(recoveredAt.plusSeconds(60));
         assertThat(shares(recoveredAt.plusSeconds(90)))
                 .containsExactly(SlowStart.FULL_SHARE, SlowStart.FULL_SHARE);
-        assertThat(slowStartBuilder.nextRebuildAt()).isEmpty();
+        assertThat(builder.nextRebuildAt()).isEmpty();
     }
 
     @Test
     void marksExporterUnreachableFromTheClientsMember() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(ResourceType.MEMBER_SERVICES, readyServiceJson("dub"));
+        put(MEMBER_SERVICES, readyServiceJson("dub"));
         put(
                 ResourceType.MEMBER_CLUSTERS,
                 memberJson("fra", "True")
@@ -271,7 +263,13 @@ class CatalogBuilderTest {
                 .containsExactly(ExporterSelector.HealthTier.UNREACHABLE);
     }
 
-    private List<Integer> shares(Instant now) {
+    private void exportWithRecoveredMember(Instant recoveredAt) {put(ResourceType.SERVICE_EXPORTS, exportJson());
+        put(MEMBER_SERVICES, readyServiceJson("fra"));
+        put(MEMBER_SERVICES, readyServiceJson("dub"));
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));}
+
+private List<Integer> shares(Instant now) {
         return builder
                 .build(new Revision(revision), now)
                 .find(CART)
@@ -297,7 +295,7 @@ class CatalogBuilderTest {
             Revision changeRevision = new Revision(++revision);
             if (random.nextInt(4) == 0) {
                 expected.remove(cluster);
-                ResourceKey key = key(ResourceType.MEMBER_SERVICES, "cart." + cluster);
+                ResourceKey key = key(MEMBER_SERVICES, "cart." + cluster);
                 changes.add(() -> builder.remove(key, changeRevision));
             } else {
                 String address = "10.9.0." + i;
@@ -306,7 +304,7 @@ class CatalogBuilderTest {
                         Document.parse(
                                 memberServiceJson(
                                         cluster, "\"gatewayAddresses\":[\"" + address + "\"]"));
-                ResourceKey key = key(ResourceType.MEMBER_SERVICES, content.name());
+                ResourceKey key = key(MEMBER_SERVICES, content.name());
                 changes.add(() ->
                         builder.put(
                                 new StoredObject(key, changeRevision, changeRevision, content)));
@@ -336,21 +334,21 @@ class CatalogBuilderTest {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         String endpoints = "\"headless\":true,\"endpoints\":[{\"address\":\"%s\",\"ready\":%s}]";
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("fra", endpoints.formatted("10.1.0.1", true)));
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("dub", endpoints.formatted("10.1.0.1", true)));
         assertThat(reverseLookupMembers("10.1.0.1")).containsExactly("dub", "fra");
 
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("fra", endpoints.formatted("2001:DB8::1", true)));
         assertThat(reverseLookupMembers("10.1.0.1")).containsExactly("dub");
         assertThat(reverseLookupMembers("2001:db8:0::1")).containsExactly("fra");
 
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("dub", endpoints.formatted("10.1.0.1", false)));
         assertThat(reverseLookupMembers("10.1.0.1")).isEmpty();
 
@@ -363,7 +361,7 @@ class CatalogBuilderTest {
         ServiceName ads = ServiceName.of("boutique", "ads");
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(
-                ResourceType.MEMBER_SERVICES,
+                MEMBER_SERVICES,
                 memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         ServiceCatalog before = build();
         put(ResourceType.SERVICE_EXPORTS, exportJson().replace("cart", "ads"));
@@ -387,9 +385,9 @@ class CatalogBuilderTest {
                 "headless":true,"endpoints":[{"address":"10.1.0.1","ready":true}],
                 "ports":[{"name":"%1$s","port":%2$d}],"targetPorts":[{"name":"%1$s","port":80%2$d}]
                 """;
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("ams", report.formatted("http", 80)));
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("dub", report.formatted("admin", 90)));
-        put(ResourceType.MEMBER_SERVICES, memberServiceJson("fra", report.formatted("http", 81)));
+        put(MEMBER_SERVICES, memberServiceJson("ams", report.formatted("http", 80)));
+        put(MEMBER_SERVICES, memberServiceJson("dub", report.formatted("admin", 90)));
+        put(MEMBER_SERVICES, memberServiceJson("fra", report.formatted("http", 81)));
 
         assertThat(build().find(CART).orElseThrow().exporters())
                 .extracting(exporter -> exporter.endpointPorts().orElseThrow())
