@@ -3,7 +3,6 @@ package dev.portolan.scheduler;
 import dev.portolan.model.policy.ClusterAffinity;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
-import dev.portolan.model.policy.SpreadRule;
 import dev.portolan.scheduler.divide.DivisionStrategy;
 import dev.portolan.scheduler.divide.NonDisruptiveDivision;
 import dev.portolan.scheduler.divide.ReplicaAllocation;

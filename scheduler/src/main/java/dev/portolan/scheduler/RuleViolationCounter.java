@@ -10,7 +10,6 @@ import dev.portolan.scheduler.filter.FilterResult;
 import dev.portolan.scheduler.fleet.FleetIndex;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;

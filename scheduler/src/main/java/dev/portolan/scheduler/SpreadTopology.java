@@ -1,8 +1,7 @@
 package dev.portolan.scheduler;
 
-import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.PlacementPolicy;
-
+import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.SpreadRule;
 import dev.portolan.scheduler.fleet.FleetIndex;
 
@@ -30,7 +29,7 @@ record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
         return groups.values().stream().map(group -> group.build().toArray()).toList();
     }
 
-/** Returns the spread rules, outermost first. The last one is always by cluster. */
+    /** Returns the spread rules, outermost first. The last one is always by cluster. */
     static List<SpreadRule> levelsOf(PlacementPolicy.Spec policy) {
         ReplicaRule rule = policy.replicas();
         if (policy.spread().isEmpty()) {
@@ -44,7 +43,7 @@ record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
         return levels;
     }
 
-        /**
+    /**
      * Returns the largest sum of {@code perCluster} that the {@code maxGroups} limits from {@code
      * level} inward allow.
      */

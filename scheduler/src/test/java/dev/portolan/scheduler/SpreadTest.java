@@ -7,7 +7,6 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.fixture.FleetFixture;
@@ -398,5 +397,4 @@ final class SpreadTest {
         assertThat(shares(fleet, web(5).placedOn("a", 3), policy)).isEqualTo(Map.of("a", 3));
         assertThat(shares(fleet, web(3), policy)).isEqualTo(Map.of("a", 3));
     }
-
 }

@@ -35,7 +35,7 @@ import java.util.concurrent.Callable;
 public final class ExplainCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-@Mixin private ScoreDetailsOption scores;
+    @Mixin private ScoreDetailsOption scores;
 
     @Parameters(
             paramLabel = "KIND/NAME",

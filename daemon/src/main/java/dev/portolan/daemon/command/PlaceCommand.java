@@ -30,7 +30,7 @@ import java.util.concurrent.Callable;
 public final class PlaceCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-@Mixin private ScoreDetailsOption scores;
+    @Mixin private ScoreDetailsOption scores;
 
     @Option(
             names = {"-f", "--filename"},
@@ -62,9 +62,20 @@ public final class PlaceCommand implements Callable<Integer> {
     private void print(PlacementDecision decision) {
         PrintWriter out = spec.commandLine().getOut();
         DecisionDetails details = DecisionDetails.of(decision);
-        String title = "%s/%s %s".formatted(decision.getWorkload().getKind().toLowerCase(Locale.ROOT), decision.getWorkload().getName(), dryRun ? "would be placed on" : "is placed on");
-out.println(ExplainReport.header(title, details.clusters(), decision.getReason(), decision.getPolicy(), details.basedOn()));
-out.print(scores.table().format(details.verdicts()));
-out.flush();
+        String title =
+                "%s/%s %s"
+                        .formatted(
+                                decision.getWorkload().getKind().toLowerCase(Locale.ROOT),
+                                decision.getWorkload().getName(),
+                                dryRun ? "would be placed on" : "is placed on");
+        out.println(
+                ExplainReport.header(
+                        title,
+                        details.clusters(),
+                        decision.getReason(),
+                        decision.getPolicy(),
+                        details.basedOn()));
+        out.print(scores.table().format(details.verdicts()));
+        out.flush();
     }
 }

@@ -6,8 +6,12 @@ import picocli.CommandLine.Option;
 
 /** The {@code --details} option of the commands that print a scheduling decision. */
 final class ScoreDetailsOption {
-@Option(names = "--details", description = "Also shows the weight and the measurement behind each score.")
-private boolean details;
+    @Option(
+            names = "--details",
+            description = "Also shows the weight and the measurement behind each score.")
+    private boolean details;
 
-VerdictTable table() { return details ? VerdictTable.DETAILED : VerdictTable.BRIEF; }
+    VerdictTable table() {
+        return details ? VerdictTable.DETAILED : VerdictTable.BRIEF;
+    }
 }

@@ -1,10 +1,9 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.daemon.report.VerdictTable;
-
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.report.DecisionDetails;
 import dev.portolan.daemon.report.ExplainReport;
+import dev.portolan.daemon.report.VerdictTable;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.simulator.SimulatedFleetSpec;
@@ -113,10 +112,12 @@ public final class DemoRunner {
             return ExplainReport.of(
                     placement,
                     DecisionDetails.fetchOriginal(demo.placementClient(), placement, Revision.ZERO),
-                    Optional.of(DecisionDetails.dryRun(demo.placementClient(), placement)), VerdictTable.BRIEF);
+                    Optional.of(DecisionDetails.dryRun(demo.placementClient(), placement)),
+                    VerdictTable.BRIEF);
         } catch (ClientException e) {
             narrator.printDetail("only the top-ranked clusters are shown: " + e.getMessage());
-            return ExplainReport.of(placement, Optional.empty(), Optional.empty(), VerdictTable.BRIEF);
+            return ExplainReport.of(
+                    placement, Optional.empty(), Optional.empty(), VerdictTable.BRIEF);
         }
     }
 

@@ -1,14 +1,10 @@
 package dev.portolan.daemon.report;
 
-import dev.portolan.model.resource.Revision;
-
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
-import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.resource.Revision;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -29,39 +25,81 @@ public final class ExplainReport {
      *     stored in the Placement are used
      * @param current a dry run against the current state; empty if unavailable or not requested
      */
-    public static String of(Placement placement, Optional<DecisionDetails> original, Optional<DecisionDetails> current, VerdictTable table) {
-Placement.Spec spec = placement.spec();
-Placement.Status status = placement.status();
-String originalScores = table.format(original.map(DecisionDetails::verdicts).orElse(status.verdicts()));
-String title = placement.workload() + (placement.namespace().isNone() ? "" : " in " + placement.namespace());
-var text = new StringBuilder(header(title, spec.clusters(), status.reason(), spec.policy(), spec.basedOn()));
-text.append(current.map(dryRun -> compareWithCurrent(spec, originalScores, dryRun, table)).orElse("\n" + originalScores));
-for (Placement.ClusterStatus cluster : status.clusters()) {
-if (!cluster.message().isEmpty()) { text.append(WrappedText.of("  ! ", cluster.cluster() + ": " + cluster.message())); }
-}
-if (status.history().size() > 1) {
-text.append("\n  earlier decisions\n");
-for (Placement.Decision earlier : status.history().subList(1, status.history().size())) {
-text.append(WrappedText.of("    " + earlier.at() + "  ", formatClusters(earlier.clusters()) + "  " + earlier.reason()));
-}
-}
-return text.toString();
-}
+    public static String of(
+            Placement placement,
+            Optional<DecisionDetails> original,
+            Optional<DecisionDetails> current,
+            VerdictTable table) {
+        Placement.Spec spec = placement.spec();
+        Placement.Status status = placement.status();
+        String originalScores =
+                table.format(original.map(DecisionDetails::verdicts).orElse(status.verdicts()));
+        String title =
+                placement.workload()
+                        + (placement.namespace().isNone() ? "" : " in " + placement.namespace());
+        var text =
+                new StringBuilder(
+                        header(
+                                title,
+                                spec.clusters(),
+                                status.reason(),
+                                spec.policy(),
+                                spec.basedOn()));
+        text.append(
+                current.map(dryRun -> compareWithCurrent(spec, originalScores, dryRun, table))
+                        .orElse("\n" + originalScores));
+        for (Placement.ClusterStatus cluster : status.clusters()) {
+            if (!cluster.message().isEmpty()) {
+                text.append(WrappedText.of("  ! ", cluster.cluster() + ": " + cluster.message()));
+            }
+        }
+        if (status.history().size() > 1) {
+            text.append("\n  earlier decisions\n");
+            for (Placement.Decision earlier :
+                    status.history().subList(1, status.history().size())) {
+                text.append(
+                        WrappedText.of(
+                                "    " + earlier.at() + "  ",
+                                formatClusters(earlier.clusters()) + "  " + earlier.reason()));
+            }
+        }
+        return text.toString();
+    }
 
-/** Returns the lines that introduce a decision, wrapped at 120 characters. */
-public static String header(String title, List<ClusterReplicas> clusters, String reason, String policy, Revision basedOn) {
-return WrappedText.of("", title + ": " + formatClusters(clusters)) + WrappedText.of("  why      ", reason) + WrappedText.of("  policy   ", policy) + WrappedText.of("  decided  ", "at revision " + basedOn);
-}
+    /** Returns the lines that introduce a decision, wrapped at 120 characters. */
+    public static String header(
+            String title,
+            List<ClusterReplicas> clusters,
+            String reason,
+            String policy,
+            Revision basedOn) {
+        return WrappedText.of("", title + ": " + formatClusters(clusters))
+                + WrappedText.of("  why      ", reason)
+                + WrappedText.of("  policy   ", policy)
+                + WrappedText.of("  decided  ", "at revision " + basedOn);
+    }
 
-private static String compareWithCurrent(Placement.Spec spec, String originalScores, DecisionDetails current, VerdictTable table) {
-String currentScores = table.format(current.verdicts());
-if (Set.copyOf(current.clusters()).equals(Set.copyOf(spec.clusters()))) {
-return "  now      unchanged; scores at revision %s:\n\n%s".formatted(current.basedOn(), currentScores);
-}
-return WrappedText.of("  now      ", formatClusters(current.clusters()) + " would be chosen at revision " + current.basedOn() + "; the workload is rescheduled when an input changes") + "\n  scores at revision %s\n%s".formatted(spec.basedOn(), originalScores) + "\n  scores at revision %s\n%s".formatted(current.basedOn(), currentScores);
-}
+    private static String compareWithCurrent(
+            Placement.Spec spec,
+            String originalScores,
+            DecisionDetails current,
+            VerdictTable table) {
+        String currentScores = table.format(current.verdicts());
+        if (Set.copyOf(current.clusters()).equals(Set.copyOf(spec.clusters()))) {
+            return "  now      unchanged; scores at revision %s:\n\n%s"
+                    .formatted(current.basedOn(), currentScores);
+        }
+        return WrappedText.of(
+                        "  now      ",
+                        formatClusters(current.clusters())
+                                + " would be chosen at revision "
+                                + current.basedOn()
+                                + "; the workload is rescheduled when an input changes")
+                + "\n  scores at revision %s\n%s".formatted(spec.basedOn(), originalScores)
+                + "\n  scores at revision %s\n%s".formatted(current.basedOn(), currentScores);
+    }
 
-/**
+    /**
      * Returns text such as {@code aws-frankfurt=2, gcp-london=1}, or {@code nowhere} for an empty
      * list.
      */
@@ -97,5 +135,4 @@ return WrappedText.of("  now      ", formatClusters(current.clusters()) + " woul
         }
         return text.toString();
     }
-
-    }
+}

@@ -1,10 +1,5 @@
 package dev.portolan.daemon.report;
 
-import dev.portolan.scheduler.SchedulerProfile;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.util.Locale;
-import org.junit.jupiter.params.ParameterizedTest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.ClusterName;
@@ -14,11 +9,15 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.scheduler.SchedulerProfile;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -46,7 +45,9 @@ class ExplainReportTest {
         assertThat(
                         ExplainReport.of(
                                 placement(List.of(refused, chosen), List.of()),
-                                Optional.empty(), Optional.empty(), VerdictTable.BRIEF))
+                                Optional.empty(),
+                                Optional.empty(),
+                                VerdictTable.BRIEF))
                 .isEqualTo(
                         """
                         deployment/cart in boutique: aws-frankfurt=2
@@ -71,7 +72,12 @@ class ExplainReportTest {
                         List.of(new ClusterReplicas(FRA, 2)),
                         List.of(verdict(FRA, "17.1 ms to redis")));
 
-        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current), VerdictTable.DETAILED))
+        assertThat(
+                        ExplainReport.of(
+                                original,
+                                Optional.empty(),
+                                Optional.of(current),
+                                VerdictTable.DETAILED))
                 .contains(
                         """
                           decided  at revision 17
@@ -95,7 +101,12 @@ class ExplainReportTest {
                         List.of(new ClusterReplicas(TYO, 2)),
                         List.of(verdict(TYO, "0.0 ms to redis, which has moved")));
 
-        assertThat(ExplainReport.of(original, Optional.empty(), Optional.of(current), VerdictTable.DETAILED))
+        assertThat(
+                        ExplainReport.of(
+                                original,
+                                Optional.empty(),
+                                Optional.of(current),
+                                VerdictTable.DETAILED))
                 .startsWith("deployment/cart in boutique: aws-frankfurt=2\n")
                 .contains(
                         "now      gcp-tokyo=2 would be chosen at revision 40; the workload is"
@@ -123,34 +134,52 @@ class ExplainReportTest {
         assertThat(
                         ExplainReport.of(
                                 placement(List.of(), List.of(current, previous)),
-                                Optional.empty(), Optional.empty(), VerdictTable.BRIEF))
+                                Optional.empty(),
+                                Optional.empty(),
+                                VerdictTable.BRIEF))
                 .contains(
                         "earlier decisions\n"
                                 + "    2026-01-01T00:00:00Z  gcp-tokyo=2  first placement\n");
     }
 
-    @ParameterizedTest @EnumSource
-void fitsEveryScoreAndLongTextsInto120Columns(VerdictTable table) {
-var cluster = new ClusterName("c".repeat(63));
-String reason = "some words ".repeat(20) + "x".repeat(130);
-var scores = SchedulerProfile.standard().scorers().stream().map(scorer -> new PlacementVerdict.Score(scorer.name(), 100, 1, reason)).toList();
-var verdicts = List.of(new PlacementVerdict(cluster, 0, 40, 100, scores, "", reason));
-var clusters = List.of(new ClusterReplicas(cluster, 2));
-var earlier = new Placement.Decision(Instant.EPOCH, clusters, reason);
+    @ParameterizedTest
+    @EnumSource
+    void fitsEveryScoreAndLongTextsInto120Columns(VerdictTable table) {
+        var cluster = new ClusterName("c".repeat(63));
+        String reason = "some words ".repeat(20) + "x".repeat(130);
+        var scores =
+                SchedulerProfile.standard().scorers().stream()
+                        .map(scorer -> new PlacementVerdict.Score(scorer.name(), 100, 1, reason))
+                        .toList();
+        var verdicts = List.of(new PlacementVerdict(cluster, 0, 40, 100, scores, "", reason));
+        var clusters = List.of(new ClusterReplicas(cluster, 2));
+        var earlier = new Placement.Decision(Instant.EPOCH, clusters, reason);
 
-String report = ExplainReport.of(placement(verdicts, List.of(earlier, earlier)), Optional.empty(), Optional.of(new DecisionDetails(new Revision(40), clusters, verdicts)), table);
+        String report =
+                ExplainReport.of(
+                        placement(verdicts, List.of(earlier, earlier)),
+                        Optional.empty(),
+                        Optional.of(new DecisionDetails(new Revision(40), clusters, verdicts)),
+                        table);
 
-assertThat(report.lines()).allMatch(line -> line.length() <= 120);
-assertThat(report).containsIgnoringWhitespaces(cluster + ": " + reason).contains(scores.stream().map(score -> score.name().toUpperCase(Locale.ROOT)).toList());
-}
+        assertThat(report.lines()).allMatch(line -> line.length() <= 120);
+        assertThat(report)
+                .containsIgnoringWhitespaces(cluster + ": " + reason)
+                .contains(
+                        scores.stream()
+                                .map(score -> score.name().toUpperCase(Locale.ROOT))
+                                .toList());
+    }
 
-private static PlacementVerdict verdict(ClusterName cluster, String detail) {
+    private static PlacementVerdict verdict(ClusterName cluster, String detail) {
         return new PlacementVerdict(
                 cluster,
                 2,
                 40,
                 87.25,
-                List.of(new PlacementVerdict.Score("latency", 91, 2, detail)), "", "gets 2 of 2");
+                List.of(new PlacementVerdict.Score("latency", 91, 2, detail)),
+                "",
+                "gets 2 of 2");
     }
 
     private static Placement placement(

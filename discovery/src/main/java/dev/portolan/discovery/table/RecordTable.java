@@ -123,8 +123,6 @@ public final class RecordTable {
         return segments[pageIndex >>> SEGMENT_BITS][pageIndex & (PAGES_PER_SEGMENT - 1)];
     }
 
-
-
     /**
      * Returns the page index for a hash. Adding a page splits only one existing page (Litwin,
      * <i>Linear Hashing</i>, 1980).

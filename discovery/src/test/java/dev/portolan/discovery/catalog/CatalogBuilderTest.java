@@ -1,10 +1,11 @@
 package dev.portolan.discovery.catalog;
 
-import static dev.portolan.model.resource.ResourceType.MEMBER_SERVICES;
 import static dev.portolan.discovery.catalog.CatalogManifests.exportJson;
 import static dev.portolan.discovery.catalog.CatalogManifests.memberJson;
 import static dev.portolan.discovery.catalog.CatalogManifests.memberServiceJson;
 import static dev.portolan.discovery.catalog.CatalogManifests.readyServiceJson;
+import static dev.portolan.model.resource.ResourceType.MEMBER_SERVICES;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,9 +64,7 @@ class CatalogBuilderTest {
 
     @Test
     void aServiceNeedsAnExportAndAMemberThatHasIt() {
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         assertThat(build().find(CART)).isEmpty();
 
         put(ResourceType.SERVICE_EXPORTS, exportJson());
@@ -78,12 +77,8 @@ class CatalogBuilderTest {
     @Test
     void aMemberThatOnlyImportsIsNoExporter() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("fra", "\"importIps\":[\"10.41.0.7\"]"));
+        put(MEMBER_SERVICES, memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
+        put(MEMBER_SERVICES, memberServiceJson("fra", "\"importIps\":[\"10.41.0.7\"]"));
 
         ImportedService cart = build().find(CART).orElseThrow();
 
@@ -120,9 +115,7 @@ class CatalogBuilderTest {
     @Test
     void exporterReadinessFollowsItsMember() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
         assertThat(build().find(CART).orElseThrow().exporters().getFirst().availability().ready())
                 .isTrue();
@@ -140,12 +133,8 @@ class CatalogBuilderTest {
     @Test
     void removingAReportRemovesItsExporter() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
+        put(MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(MEMBER_SERVICES, memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
 
         builder.remove(key(MEMBER_SERVICES, "cart.fra"), new Revision(++revision));
 
@@ -157,14 +146,9 @@ class CatalogBuilderTest {
     @Test
     void malformedObjectKeepsThePreviousVersion() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
 
-        assertThatThrownBy(() ->
-                        put(
-                                MEMBER_SERVICES,
-                                memberServiceJson("fra", "\"endpoints\":7")))
+        assertThatThrownBy(() -> put(MEMBER_SERVICES, memberServiceJson("fra", "\"endpoints\":7")))
                 .isInstanceOf(DocumentException.class);
 
         assertThat(build().find(CART).orElseThrow().exporters()).hasSize(1);
@@ -194,9 +178,7 @@ class CatalogBuilderTest {
                 memberServiceJson(
                         "fra",
                         "\"clusterIps\":[\"10.41.0.9\"],\"exportedAt\":\"2026-01-01T00:00:00Z\""));
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
+        put(MEMBER_SERVICES, memberServiceJson("dub", "\"clusterIps\":[\"10.42.0.9\"]"));
 
         assertThat(build().find(CART).orElseThrow().exporters())
                 .extracting(ServiceExporter::cluster)
@@ -263,13 +245,15 @@ class CatalogBuilderTest {
                 .containsExactly(ExporterSelector.HealthTier.UNREACHABLE);
     }
 
-    private void exportWithRecoveredMember(Instant recoveredAt) {put(ResourceType.SERVICE_EXPORTS, exportJson());
+    private void exportWithRecoveredMember(Instant recoveredAt) {
+        put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(MEMBER_SERVICES, readyServiceJson("fra"));
         put(MEMBER_SERVICES, readyServiceJson("dub"));
         put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));}
+        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));
+    }
 
-private List<Integer> shares(Instant now) {
+    private List<Integer> shares(Instant now) {
         return builder
                 .build(new Revision(revision), now)
                 .find(CART)
@@ -279,7 +263,6 @@ private List<Integer> shares(Instant now) {
                 .map(ServiceExporter::shareTenths)
                 .toList();
     }
-
 
     /** Applies the changes in random order, then replays them. */
     @ParameterizedTest
@@ -333,23 +316,15 @@ private List<Integer> shares(Instant now) {
     void reverseLookupFollowsEndpointChanges() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         String endpoints = "\"headless\":true,\"endpoints\":[{\"address\":\"%s\",\"ready\":%s}]";
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("fra", endpoints.formatted("10.1.0.1", true)));
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("dub", endpoints.formatted("10.1.0.1", true)));
+        put(MEMBER_SERVICES, memberServiceJson("fra", endpoints.formatted("10.1.0.1", true)));
+        put(MEMBER_SERVICES, memberServiceJson("dub", endpoints.formatted("10.1.0.1", true)));
         assertThat(reverseLookupMembers("10.1.0.1")).containsExactly("dub", "fra");
 
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("fra", endpoints.formatted("2001:DB8::1", true)));
+        put(MEMBER_SERVICES, memberServiceJson("fra", endpoints.formatted("2001:DB8::1", true)));
         assertThat(reverseLookupMembers("10.1.0.1")).containsExactly("dub");
         assertThat(reverseLookupMembers("2001:db8:0::1")).containsExactly("fra");
 
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("dub", endpoints.formatted("10.1.0.1", false)));
+        put(MEMBER_SERVICES, memberServiceJson("dub", endpoints.formatted("10.1.0.1", false)));
         assertThat(reverseLookupMembers("10.1.0.1")).isEmpty();
 
         builder.remove(key(ResourceType.SERVICE_EXPORTS, "cart"), new Revision(++revision));
@@ -360,9 +335,7 @@ private List<Integer> shares(Instant now) {
     void changingOneServiceDoesNotInvalidateOthers() {
         ServiceName ads = ServiceName.of("boutique", "ads");
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(
-                MEMBER_SERVICES,
-                memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
+        put(MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         ServiceCatalog before = build();
         put(ResourceType.SERVICE_EXPORTS, exportJson().replace("cart", "ads"));
         ServiceCatalog after = build();
@@ -426,5 +399,4 @@ private List<Integer> shares(Instant now) {
     private static ResourceKey key(ResourceType type, String name) {
         return new ResourceKey(type, CART.namespace(), name);
     }
-
 }

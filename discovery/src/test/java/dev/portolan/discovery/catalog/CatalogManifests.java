@@ -4,13 +4,14 @@ import java.time.Instant;
 
 /** JSON objects for the service {@code boutique/cart} and its member clusters. */
 final class CatalogManifests {
-private CatalogManifests() {}
+    private CatalogManifests() {}
 
     static String readyServiceJson(String cluster) {
         return memberServiceJson(
                 cluster,
                 "\"clusterIps\":[\"10.41.0.9\"],\"endpoints\":[{\"address\":\"10.1.0.1\",\"ready\":true}]");
     }
+
     static String exportJson() {
         return "{\"metadata\":{\"namespace\":\"boutique\",\"name\":\"cart\"}}";
     }

@@ -56,7 +56,6 @@ class RecordTableTest {
             }
             if (step % 5_000 == 4_999) {
                 snapshots.put(builder.build(), Map.copyOf(model));
-                
             }
         }
         snapshots.forEach((table, expected) -> {

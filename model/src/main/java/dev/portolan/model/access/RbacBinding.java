@@ -45,7 +45,9 @@ public record RbacBinding(List<Subject> subjects, RoleRef roleRef) {
 
     /** A user, group or service account that gets the role. */
     public record Subject(String kind, String name, Optional<String> namespace) {
-        public Subject { requireKindAndName(kind, name); namespace = namespace.filter(text -> !text.isEmpty());
+        public Subject {
+            requireKindAndName(kind, name);
+            namespace = namespace.filter(text -> !text.isEmpty());
         }
 
         boolean matches(UserInfo caller, Namespace bindingNamespace) {

@@ -40,9 +40,11 @@ public record Taint(String key, String value, Effect effect) {
     }
 
     /** Returns the taint in kubectl's notation, {@code key=value:effect}. */
-public String display() { return key + (value.isEmpty() ? "" : "=" + value) + ":" + effect; }
+    public String display() {
+        return key + (value.isEmpty() ? "" : "=" + value) + ":" + effect;
+    }
 
-private static String orEmpty(@Nullable String text) {
+    private static String orEmpty(@Nullable String text) {
         return text == null ? "" : text;
     }
 }

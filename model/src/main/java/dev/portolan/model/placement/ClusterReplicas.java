@@ -1,8 +1,8 @@
 package dev.portolan.model.placement;
 
-import java.util.List;
-
 import dev.portolan.model.cluster.ClusterName;
+
+import java.util.List;
 
 /**
  * The number of a workload's replicas that are assigned to one member cluster. It is 0 for an
@@ -12,8 +12,12 @@ public record ClusterReplicas(ClusterName cluster, int replicas) {
     public ClusterReplicas {
         if (replicas < 0) {
             throw new IllegalArgumentException(
-                    cluster + ": replicas must not be negative, but are " + replicas); } }
+                    cluster + ": replicas must not be negative, but are " + replicas);
+        }
+    }
 
-/** Returns the number of replicas in all clusters together. */
-public static int total(List<ClusterReplicas> shares) { return shares.stream().mapToInt(ClusterReplicas::replicas).sum(); }
+    /** Returns the number of replicas in all clusters together. */
+    public static int total(List<ClusterReplicas> shares) {
+        return shares.stream().mapToInt(ClusterReplicas::replicas).sum();
+    }
 }

@@ -1,8 +1,7 @@
 package dev.portolan.model.placement;
 
-import dev.portolan.model.resource.ImmutableCopy;
-
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.List;

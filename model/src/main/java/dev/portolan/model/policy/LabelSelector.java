@@ -19,8 +19,11 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
     /** One entry of {@code matchExpressions}. */
     public record Requirement(String key, Operator operator, List<String> values) {
         public Requirement {
-            if (key == null || operator == null) { throw new IllegalArgumentException("a selector expression needs a key and an operator"); }
-values = Json.listOrEmpty(values);
+            if (key == null || operator == null) {
+                throw new IllegalArgumentException(
+                        "a selector expression needs a key and an operator");
+            }
+            values = Json.listOrEmpty(values);
             boolean needsValues = operator == Operator.In || operator == Operator.NotIn;
             if (needsValues == values.isEmpty()) {
                 throw new IllegalArgumentException(

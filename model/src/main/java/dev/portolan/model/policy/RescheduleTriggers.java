@@ -4,7 +4,8 @@ import java.util.Optional;
 
 /**
  * The cluster events that make the scheduler reconsider a fully placed, unchanged workload (a
- * policy's {@code spec.decideAgain}). Tolerations, not these triggers, govern unreachable clusters and NoExecute taints.
+ * policy's {@code spec.decideAgain}). Tolerations, not these triggers, govern unreachable clusters
+ * and NoExecute taints.
  *
  * @param clusterJoins whether to reschedule when a cluster joins or recovers; true by default
  * @param clusterChanges whether to reschedule when a cluster's labels, taints, capacity or

@@ -1,10 +1,9 @@
 package dev.portolan.model.workload;
 
-import dev.portolan.model.resource.ImmutableCopy;
-
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 

@@ -1,17 +1,26 @@
 package dev.portolan.model.access;
 
-import org.junit.jupiter.api.Test;
-import java.util.Optional;
-import dev.portolan.model.resource.Document;
 import static org.assertj.core.api.Assertions.assertThat;
 
-final class RbacBindingTest {
-@Test void anEmptySubjectNamespaceMeansTheSameAsAMissingOne() {
-var binding = RbacBinding.read(Document.parse("""
-    {"roleRef": {"kind": "Role", "name": "edit"},
-     "subjects": [{"kind": "ServiceAccount", "name": "ci", "namespace": ""},
-                  {"kind": "ServiceAccount", "name": "ci"}]}
-    """));
+import dev.portolan.model.resource.Document;
 
-assertThat(binding.subjects()).containsOnly(new RbacBinding.Subject("ServiceAccount", "ci", Optional.empty()));
-}}
+import org.junit.jupiter.api.Test;
+
+import java.util.Optional;
+
+final class RbacBindingTest {
+    @Test
+    void anEmptySubjectNamespaceMeansTheSameAsAMissingOne() {
+        var binding =
+                RbacBinding.read(
+                        Document.parse(
+                                """
+                                {"roleRef": {"kind": "Role", "name": "edit"},
+                                 "subjects": [{"kind": "ServiceAccount", "name": "ci", "namespace": ""},
+                                              {"kind": "ServiceAccount", "name": "ci"}]}
+                                """));
+
+        assertThat(binding.subjects())
+                .containsOnly(new RbacBinding.Subject("ServiceAccount", "ci", Optional.empty()));
+    }
+}

@@ -1,9 +1,10 @@
 package dev.portolan.model.policy;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
-
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
 
 final class SpreadRuleTest {
     @Test

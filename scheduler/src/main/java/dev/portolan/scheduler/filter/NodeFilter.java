@@ -1,9 +1,8 @@
 package dev.portolan.scheduler.filter;
 
-import dev.portolan.model.cluster.Taint;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.NodePool;
+import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.workload.NodeConstraints;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 

@@ -60,5 +60,4 @@ public final class TaintFilter implements ClusterFilter {
         }
         return strictest;
     }
-
-    }
+}

@@ -1,9 +1,6 @@
 package dev.portolan.scheduler.loop;
 
-import java.util.Comparator;
 import dev.portolan.model.resource.Document;
-import java.util.TreeSet;
-
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
@@ -14,10 +11,12 @@ import dev.portolan.scheduler.loop.step.SchedulingEffect;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Tracks templates that the scheduling loop deletes at a set time: unused capacity reservations,
@@ -26,37 +25,58 @@ import java.util.TreeMap;
 final class ExpiringObjects {
     private record Expiry(Instant at, SchedulingEffect.Delete deletion) {}
 
-private final ClusterCache cache;
-private final Map<ResourceKey, Expiry> byKey = new TreeMap<>();
-private final TreeSet<Expiry> byTime = new TreeSet<>(Comparator.comparing(Expiry::at).thenComparing(expiry -> expiry.deletion().key()));
+    private final ClusterCache cache;
+    private final Map<ResourceKey, Expiry> byKey = new TreeMap<>();
+    private final TreeSet<Expiry> byTime =
+            new TreeSet<>(
+                    Comparator.comparing(Expiry::at)
+                            .thenComparing(expiry -> expiry.deletion().key()));
 
-ExpiringObjects(ClusterCache cache) { this.cache = cache; }
+    ExpiringObjects(ClusterCache cache) {
+        this.cache = cache;
+    }
 
-void clear() { byKey.clear(); byTime.clear(); }
+    void clear() {
+        byKey.clear();
+        byTime.clear();
+    }
 
-/** Updates an object's expiry after the cache has stored or removed it. */
-void track(ResourceKey key) {
-Optional.ofNullable(byKey.remove(key)).ifPresent(byTime::remove);
-cache.get(key).flatMap(ExpiringObjects::expiryOf).ifPresent(this::add);
-}
+    /** Updates an object's expiry after the cache has stored or removed it. */
+    void track(ResourceKey key) {
+        Optional.ofNullable(byKey.remove(key)).ifPresent(byTime::remove);
+        cache.get(key).flatMap(ExpiringObjects::expiryOf).ifPresent(this::add);
+    }
 
-/** Returns deletions for the expired objects, and schedules a retry in case a deletion fails. */
-List<SchedulingEffect> dueEffects(Instant now) {
-List<SchedulingEffect> deletions = new ArrayList<>();
-while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
-SchedulingEffect.Delete deletion = byTime.removeFirst().deletion();
-deletions.add(deletion);
-add(new Expiry(now.plus(RetryQueue.MAX_BACKOFF), deletion));
-}
-return deletions;
-}
+    /**
+     * Returns deletions for the expired objects, and schedules a retry in case a deletion fails.
+     */
+    List<SchedulingEffect> dueEffects(Instant now) {
+        List<SchedulingEffect> deletions = new ArrayList<>();
+        while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
+            SchedulingEffect.Delete deletion = byTime.removeFirst().deletion();
+            deletions.add(deletion);
+            add(new Expiry(now.plus(RetryQueue.MAX_BACKOFF), deletion));
+        }
+        return deletions;
+    }
 
-Optional<Instant> nextDeadline() { return byTime.stream().findFirst().map(Expiry::at); }
+    Optional<Instant> nextDeadline() {
+        return byTime.stream().findFirst().map(Expiry::at);
+    }
 
-private void add(Expiry expiry) { byKey.put(expiry.deletion().key(), expiry); byTime.add(expiry); }
+    private void add(Expiry expiry) {
+        byKey.put(expiry.deletion().key(), expiry);
+        byTime.add(expiry);
+    }
 
-private static Optional<Expiry> expiryOf(StoredObject object) {
-Document content = object.content();
-return ReservationAnnotation.expiry(content).or(() -> JobOutcome.expiry(object).filter(_ -> content.at("metadata", "finalizers").isEmpty())).map(at -> new Expiry(at, new SchedulingEffect.Delete(object.key(), object.revision())));
-}
+    private static Optional<Expiry> expiryOf(StoredObject object) {
+        Document content = object.content();
+        return ReservationAnnotation.expiry(content)
+                .or(() ->
+                        JobOutcome.expiry(object)
+                                .filter(_ -> content.at("metadata", "finalizers").isEmpty()))
+                .map(at ->
+                        new Expiry(
+                                at, new SchedulingEffect.Delete(object.key(), object.revision())));
+    }
 }

@@ -1,7 +1,5 @@
 package dev.portolan.scheduler.loop;
 
-import java.util.function.Predicate;
-
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
@@ -17,6 +15,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Jointly schedules workloads that run nowhere yet. Their plans are reserved tentatively as
@@ -47,11 +46,12 @@ public final class InitialPlacementBatch implements BatchOptimizer.TentativeSche
     }
 
     /**
- * Returns a plan for each ready workload, in the given order.
- *
- * @param isReady called in that order, after the earlier workloads have their reservations
- */
-public Map<ResourceKey, Plan> schedule(List<ResourceKey> order, Predicate<ResourceKey> isReady) {
+     * Returns a plan for each ready workload, in the given order.
+     *
+     * @param isReady called in that order, after the earlier workloads have their reservations
+     */
+    public Map<ResourceKey, Plan> schedule(
+            List<ResourceKey> order, Predicate<ResourceKey> isReady) {
         Map<ResourceKey, Plan> plans = new LinkedHashMap<>();
         for (ResourceKey key : order) {
             if (isReady.test(key)) {

@@ -1,12 +1,10 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.model.placement.PluginResponse;
-import java.time.Instant;
-
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.placement.PlacementPluginClient;
 import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.StoreException;
@@ -19,6 +17,7 @@ import dev.portolan.scheduler.loop.step.SchedulingInput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -89,12 +88,16 @@ final class SchedulingEffectRunner implements AutoCloseable {
 
     private SchedulingInput callPlugin(SchedulingEffect.CallPlugin call) {
         Instant now = clock.instant();
-PluginResponse response;
-try { response = plugins.call(call.plugin(), call.template().content(), call.clusters(), now); } catch (RuntimeException e) {
-LOG.error("event=plugin_call_failed plugin={}", call.plugin().name(), e);
-response = PluginResponse.failed(call.plugin().name(), now, e.toString());
-}
-return new SchedulingInput.PluginResponded(call.placement(), call.template().revision(), response);}
+        PluginResponse response;
+        try {
+            response = plugins.call(call.plugin(), call.template().content(), call.clusters(), now);
+        } catch (RuntimeException e) {
+            LOG.error("event=plugin_call_failed plugin={}", call.plugin().name(), e);
+            response = PluginResponse.failed(call.plugin().name(), now, e.toString());
+        }
+        return new SchedulingInput.PluginResponded(
+                call.placement(), call.template().revision(), response);
+    }
 
     private SchedulingInput commit(SchedulingEffect.Commit effect) {
         ResourceKey key = effect.commit().key();
@@ -132,10 +135,12 @@ return new SchedulingInput.PluginResponded(call.placement(), call.template().rev
                     key,
                     e.reason(),
                     e.getMessage());
-            return new SchedulingInput.WriteFailed(key, String.valueOf(e.getMessage())); } catch (RuntimeException e) {
-// Without a result, the placement would stay in flight until the leadership changes.
-LOG.error("event=commit_failed placement={}", key, e);
-return new SchedulingInput.WriteFailed(key, e.toString()); }
+            return new SchedulingInput.WriteFailed(key, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            // Without a result, the placement would stay in flight until the leadership changes.
+            LOG.error("event=commit_failed placement={}", key, e);
+            return new SchedulingInput.WriteFailed(key, e.toString());
+        }
     }
 
     private Optional<SchedulingInput> delete(SchedulingEffect.Delete deletion) {
@@ -166,9 +171,11 @@ return new SchedulingInput.WriteFailed(key, e.toString()); }
                     e.getMessage());
             return Optional.of(
                     new SchedulingInput.WriteFailed(
-                            deletion.key(), String.valueOf(e.getMessage()))); } catch (RuntimeException e) {
-LOG.error("event=removal_failed placement={}", deletion.key(), e);
-return Optional.of(new SchedulingInput.WriteFailed(deletion.key(), e.toString())); }
+                            deletion.key(), String.valueOf(e.getMessage())));
+        } catch (RuntimeException e) {
+            LOG.error("event=removal_failed placement={}", deletion.key(), e);
+            return Optional.of(new SchedulingInput.WriteFailed(deletion.key(), e.toString()));
+        }
     }
 
     private void writeStatus(SchedulingEffect.WriteStatus status) {

@@ -9,7 +9,6 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.scheduler.loop.cache.ChangeTracker;
@@ -30,7 +29,6 @@ import dev.portolan.scheduler.loop.step.SchedulingInput;
 import dev.portolan.scheduler.loop.step.SchedulingStep;
 import dev.portolan.scheduler.loop.view.SchedulingView;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -94,8 +92,7 @@ public final class SchedulingLoop {
             workQueue.onCapacityFreed();
         }
         PolicyMatcher matcher = cache.matcher();
-        EvictionDeadlines deadlines =
-                new EvictionDeadlines(cache);
+        EvictionDeadlines deadlines = new EvictionDeadlines(cache);
         workQueue.addAll(deadlines.expiredBetween(lastStepAt, now));
         workQueue.addAll(scheduler.pollExpired(now));
         lastStepAt = now;
@@ -105,7 +102,7 @@ public final class SchedulingLoop {
         effects.addAll(skipped.drain());
         effects.addAll(selector.dueEffects(now));
         effects.addAll(quotaReporter.dueEffects(cache, now));
-        effects.addAll(expiring.dueEffects( now));
+        effects.addAll(expiring.dueEffects(now));
         Optional<Instant> wakeAt =
                 Stream.of(
                                 hasMoreWork ? Optional.of(now) : Optional.<Instant>empty(),
@@ -150,10 +147,12 @@ public final class SchedulingLoop {
                 workQueue.addAll(List.of(responded.placement()));
             }
             case SchedulingInput.WriteFailed failed -> {
-// ExpiringObjects retries the deletion of a template if it is still expired.
-// The work queue would take it for an orphaned Placement and delete it.
-if (failed.key().type().equals(ResourceType.PLACEMENTS)) { retryWithBackoff(failed.key(), now); }
-}
+                // ExpiringObjects retries the deletion of a template if it is still expired.
+                // The work queue would take it for an orphaned Placement and delete it.
+                if (failed.key().type().equals(ResourceType.PLACEMENTS)) {
+                    retryWithBackoff(failed.key(), now);
+                }
+            }
         }
     }
 
@@ -256,7 +255,7 @@ if (failed.key().type().equals(ResourceType.PLACEMENTS)) { retryWithBackoff(fail
         gangMembers.forEach(workQueue::remove);
         batch.add(selector.select(gangMembers, matcher, now));
         batch.dropped().forEach(scheduler::forget);
-batch.dropped().stream().filter(key -> cache.get(key).isEmpty()).forEach(retries::forget);
+        batch.dropped().stream().filter(key -> cache.get(key).isEmpty()).forEach(retries::forget);
         batch.stopped()
                 .forEach(key -> scheduler.stop(key, leaderTerm, now).ifPresent(effects::add));
         if (cache.adoptable().isIncomplete()) {
@@ -301,5 +300,4 @@ batch.dropped().stream().filter(key -> cache.get(key).isEmpty()).forEach(retries
                         entry -> pluginResponses.hasCallInFlight(entry.getKey(), entry.getValue()));
         return calls;
     }
-
-    }
+}

@@ -1,28 +1,21 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.model.control.Leadership;
-import dev.portolan.model.placement.PlanCommitter;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.time.InstantSource;
-import dev.portolan.control.InMemoryStore;
-import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
-import dev.portolan.model.placement.PlacementPluginClient;
-import dev.portolan.model.placement.PlacementPlugin;
-
-import dev.portolan.model.placement.StoreState;
-
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.fixture.MemberClusterFixture;
+import dev.portolan.model.placement.PlacementPlugin;
+import dev.portolan.model.placement.PlacementPluginClient;
 import dev.portolan.model.placement.PlacementPreview;
+import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.placement.StoreState;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
@@ -31,8 +24,13 @@ import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Tests how the scheduling loop accounts for capacity while commits are in flight. Effects are
@@ -74,44 +72,78 @@ final class InFlightCommitsTest {
         assertThat(fits("6")).isFalse();
     }
 
-    @Test void anUnexpectedExceptionEndsTheCommit() {
-SchedulingEffect.Commit commit = scale("batch", 0).getFirst();
-var result = new CompletableFuture<SchedulingInput>();
-PlanCommitter broken = _ -> { throw new IllegalStateException("a bug"); };
-try (var store = new InMemoryStore(); var runner = new SchedulingEffectRunner(store, broken, Leadership.always(commit.commit().term()), (_, _, _, _) -> {}, PlacementPluginClient.none(), InstantSource.system())) {
-runner.run(List.of(commit), result::complete);
+    @Test
+    void anUnexpectedExceptionEndsTheCommit() {
+        SchedulingEffect.Commit commit = scale("batch", 0).getFirst();
+        var result = new CompletableFuture<SchedulingInput>();
+        PlanCommitter broken =
+                _ -> {
+                    throw new IllegalStateException("a bug");
+                };
+        try (var store = new InMemoryStore();
+                var runner =
+                        new SchedulingEffectRunner(
+                                store,
+                                broken,
+                                Leadership.always(commit.commit().term()),
+                                (_, _, _, _) -> {},
+                                PlacementPluginClient.none(),
+                                InstantSource.system())) {
+            runner.run(List.of(commit), result::complete);
 
-assertThat(result).succeedsWithin(Duration.ofSeconds(30)).isInstanceOf(SchedulingInput.WriteFailed.class);
-}
-}
+            assertThat(result)
+                    .succeedsWithin(Duration.ofSeconds(30))
+                    .isInstanceOf(SchedulingInput.WriteFailed.class);
+        }
+    }
 
-@Test void aDeletedWorkloadLeavesNoBackoffBehind() {
-Instant now = MemberClusterFixture.TRANSITION_TIME;
-var failure = new SchedulingInput.WriteFailed(new ResourceKey(ResourceType.PLACEMENTS, new Namespace("shop"), "gone"), "timeout");
-step(failure);
-Instant later = now.plusSeconds(60);
-var _ = loop.step(List.of(), later);
+    @Test
+    void aDeletedWorkloadLeavesNoBackoffBehind() {
+        Instant now = MemberClusterFixture.TRANSITION_TIME;
+        var failure =
+                new SchedulingInput.WriteFailed(
+                        new ResourceKey(ResourceType.PLACEMENTS, new Namespace("shop"), "gone"),
+                        "timeout");
+        step(failure);
+        Instant later = now.plusSeconds(60);
+        var _ = loop.step(List.of(), later);
 
-assertThat(loop.step(List.of(failure), later).wakeAt()).contains(later.plusMillis(50));
-}
+        assertThat(loop.step(List.of(failure), later).wakeAt()).contains(later.plusMillis(50));
+    }
 
-@Test void unansweredPluginCallsCountAgainstTheNamespacesBudget() {
-var shop = new Namespace("shop");
-List<Write> writes = new ArrayList<>();
-writes.add(Write.create(PlacementPlugin.key("slow"), Document.parse("""
-        {"apiVersion": "portolan.dev/v1alpha1", "kind": "PlacementPlugin",
-         "metadata": {"name": "slow"}, "spec": {"address": "localhost:1"}}
-        """)));
-writes.add(new Write.Update(new ResourceKey(ResourceType.PLACEMENT_POLICIES, shop, "all"), aPolicy("all").withPlugin("slow", 1).document(), Optional.empty()));
-for (int i = 0; i < 300; i++) { writes.add(Write.create(new ResourceKey(ResourceType.DEPLOYMENTS, shop, "web-" + i), SchedulingManifests.deployment("web-" + i, 1, "1m"))); }
-var changed = new SchedulingInput.Changed(apply(state.dryRun(writes)).events());
-Instant now = MemberClusterFixture.TRANSITION_TIME;
+    @Test
+    void unansweredPluginCallsCountAgainstTheNamespacesBudget() {
+        var shop = new Namespace("shop");
+        List<Write> writes = new ArrayList<>();
+        writes.add(
+                Write.create(
+                        PlacementPlugin.key("slow"),
+                        Document.parse(
+                                """
+                                {"apiVersion": "portolan.dev/v1alpha1", "kind": "PlacementPlugin",
+                                 "metadata": {"name": "slow"}, "spec": {"address": "localhost:1"}}
+                                """)));
+        writes.add(
+                new Write.Update(
+                        new ResourceKey(ResourceType.PLACEMENT_POLICIES, shop, "all"),
+                        aPolicy("all").withPlugin("slow", 1).document(),
+                        Optional.empty()));
+        for (int i = 0; i < 300; i++) {
+            writes.add(
+                    Write.create(
+                            new ResourceKey(ResourceType.DEPLOYMENTS, shop, "web-" + i),
+                            SchedulingManifests.deployment("web-" + i, 1, "1m")));
+        }
+        var changed = new SchedulingInput.Changed(apply(state.dryRun(writes)).events());
+        Instant now = MemberClusterFixture.TRANSITION_TIME;
 
-assertThat(loop.step(List.of(changed), now).effects()).filteredOn(SchedulingEffect.CallPlugin.class::isInstance).hasSize(256);
-assertThat(loop.step(List.of(), now).effects()).isEmpty();
-}
+        assertThat(loop.step(List.of(changed), now).effects())
+                .filteredOn(SchedulingEffect.CallPlugin.class::isInstance)
+                .hasSize(256);
+        assertThat(loop.step(List.of(), now).effects()).isEmpty();
+    }
 
-private boolean fits(String cpu) {
+    private boolean fits(String cpu) {
         var result =
                 loop.preview(
                         SchedulingManifests.deployment("urgent", 1, cpu),

@@ -1,66 +1,83 @@
 package dev.portolan.scheduler.loop;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.portolan.model.resource.Document;
-import org.junit.jupiter.api.Test;
+import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
+import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.resource.Document;
 import dev.portolan.scheduler.Scheduler;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-import static dev.portolan.model.fixture.PolicyFixture.aClusterPolicy;
-import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
-import static dev.portolan.scheduler.loop.SchedulingManifests.configMap;
-import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
-import static dev.portolan.scheduler.loop.SchedulingManifests.protectedApplication;
-import static dev.portolan.scheduler.loop.SchedulingManifests.service;
-import static dev.portolan.scheduler.loop.SchedulingManifests.statefulSet;
-import static dev.portolan.scheduler.loop.SchedulingManifests.storageClass;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how disruption budgets and priority classes affect preemption on a full cluster. */
 final class PreemptionTriggersTest {
-private static final Document URGENT = deployment("urgent", 1, "1").edit(root -> root.withObject("/spec/template/spec").put("priorityClassName", "system-cluster-critical"));
+    private static final Document URGENT =
+            deployment("urgent", 1, "1")
+                    .edit(root ->
+                            root.withObject("/spec/template/spec")
+                                    .put("priorityClassName", "system-cluster-critical"));
 
-private final SchedulingLoopHarness harness = new SchedulingLoopHarness(Scheduler.standard()).with(aCluster("fra").withCores(4)).with(aPolicy("all").dividing(ReplicaRule.Division.Even)).apply(deployment("web", 4, "1"));
+    private final SchedulingLoopHarness harness =
+            new SchedulingLoopHarness(Scheduler.standard())
+                    .with(aCluster("fra").withCores(4))
+                    .with(aPolicy("all").dividing(ReplicaRule.Division.Even))
+                    .apply(deployment("web", 4, "1"));
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', textBlock = """
-        "maxUnavailable": 0, "selector": {}                                   | 4
-        "maxUnavailable": 0                                                   | 3
-        "maxUnavailable": 0, "selector": {"matchLabels": 1}                   | 3
-        "maxUnavailable": 0, "selector": {"matchExpressions": [{"key": "a"}]} | 3
-        "maxUnavailable": "1073741824%", "selector": {}                       | 3
-        """)
-void onlyAValidSelectorProtectsPods(String spec, int survivors) {
-harness.apply(budget(spec)).apply(URGENT);
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    "maxUnavailable": 0, "selector": {}                                   | 4
+                    "maxUnavailable": 0                                                   | 3
+                    "maxUnavailable": 0, "selector": {"matchLabels": 1}                   | 3
+                    "maxUnavailable": 0, "selector": {"matchExpressions": [{"key": "a"}]} | 3
+                    "maxUnavailable": "1073741824%", "selector": {}                       | 3
+                    """)
+    void onlyAValidSelectorProtectsPods(String spec, int survivors) {
+        harness.apply(budget(spec)).apply(URGENT);
 
-assertThat(harness.replicasByCluster("web-deployment")).containsValue(survivors);
-}
+        assertThat(harness.replicasByCluster("web-deployment")).containsValue(survivors);
+    }
 
-@Test void deletingABudgetLetsAWaitingWorkloadPreempt() {
-Document budget = budget("\"maxUnavailable\": 0, \"selector\": {}");
+    @Test
+    void deletingABudgetLetsAWaitingWorkloadPreempt() {
+        Document budget = budget("\"maxUnavailable\": 0, \"selector\": {}");
 
-harness.apply(budget).apply(URGENT).delete(budget);
+        harness.apply(budget).apply(URGENT).delete(budget);
 
-assertThat(harness.replicasByCluster("web-deployment")).containsValue(3);
-}
+        assertThat(harness.replicasByCluster("web-deployment")).containsValue(3);
+    }
 
-@Test void aNewDefaultPriorityAppliesToExistingWorkloads() {
-Document low = Document.parse("""
-        {"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": {"name": "low"}, "value": -1}
-        """);
-harness.apply(low, URGENT.edit(root -> root.withObject("/spec/template/spec").put("priorityClassName", "ordinary")));
-assertThat(harness.replicasByCluster("web-deployment")).containsValue(4);
+    @Test
+    void aNewDefaultPriorityAppliesToExistingWorkloads() {
+        Document low =
+                Document.parse(
+                        """
+                        {"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": {"name": "low"}, "value": -1}
+                        """);
+        harness.apply(
+                low,
+                URGENT.edit(root ->
+                        root.withObject("/spec/template/spec")
+                                .put("priorityClassName", "ordinary")));
+        assertThat(harness.replicasByCluster("web-deployment")).containsValue(4);
 
-harness.apply(low.edit(root -> root.put("globalDefault", true)));
-assertThat(harness.replicasByCluster("web-deployment")).containsValue(3);
-}
+        harness.apply(low.edit(root -> root.put("globalDefault", true)));
+        assertThat(harness.replicasByCluster("web-deployment")).containsValue(3);
+    }
 
-private static Document budget(String spec) {
-return Document.parse("""
-        {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget",
-         "metadata": {"namespace": "shop", "name": "web"}, "spec": {%s}}
-        """.formatted(spec));
-}
+    private static Document budget(String spec) {
+        return Document.parse(
+                """
+                {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget",
+                 "metadata": {"namespace": "shop", "name": "web"}, "spec": {%s}}
+                """
+                        .formatted(spec));
+    }
 }

@@ -1,13 +1,9 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.model.placement.PlacementPlugin;
-
-import dev.portolan.model.placement.StoreState;
-
-import dev.portolan.control.state.FeatureLevel;
-import dev.portolan.control.state.FederationState;
-import dev.portolan.control.state.RetentionLimits;
-import dev.portolan.control.state.StoreCommand;
+import dev.portolan.control.store.state.FeatureLevel;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.control.store.state.RetentionLimits;
+import dev.portolan.control.store.state.StoreCommand;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
@@ -44,7 +40,9 @@ public final class SchedulingLoopHarness {
             Map.ofEntries(
                     Map.entry("Deployment", ResourceType.DEPLOYMENTS),
                     Map.entry("StatefulSet", ResourceType.STATEFUL_SETS),
-                    Map.entry("PriorityClass", ResourceType.PRIORITY_CLASSES), Map.entry("PodDisruptionBudget", ResourceType.DISRUPTION_BUDGETS),  Map.entry("Job", ResourceType.JOBS),
+                    Map.entry("PriorityClass", ResourceType.PRIORITY_CLASSES),
+                    Map.entry("PodDisruptionBudget", ResourceType.DISRUPTION_BUDGETS),
+                    Map.entry("Job", ResourceType.JOBS),
                     Map.entry("DaemonSet", ResourceType.DAEMON_SETS),
                     Map.entry("Service", ResourceType.SERVICES),
                     Map.entry("ConfigMap", ResourceType.CONFIG_MAPS),

@@ -1,9 +1,5 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.cache.ChangeTracker;
-import dev.portolan.scheduler.loop.cache.ClusterCache;
-import dev.portolan.scheduler.loop.queue.EvictionDeadlines;
-
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
@@ -18,12 +14,13 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.scheduler.loop.cache.ChangeTracker;
+import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.ModelInterner;
+import dev.portolan.scheduler.loop.queue.EvictionDeadlines;
 import dev.portolan.scheduler.loop.queue.FairWorkQueue;
-import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -240,15 +237,18 @@ final class TenantIsolationTest {
     }
 
     /** Every step computes the deadlines, so a tenant's selectors must play no part in them. */
-@Test void evictionDeadlinesNeedNoTemplateToMatchSelectorsAgainst() {
-harness.with(aCluster("fra").notReadySince(harness.now()));
-var cache = new ClusterCache(new ChangeTracker());
-harness.state().listAll().stream().filter(object -> !object.key().type().equals(ResourceType.DEPLOYMENTS)).forEach(cache::put);
+    @Test
+    void evictionDeadlinesNeedNoTemplateToMatchSelectorsAgainst() {
+        harness.with(aCluster("fra").notReadySince(harness.now()));
+        var cache = new ClusterCache(new ChangeTracker());
+        harness.state().listAll().stream()
+                .filter(object -> !object.key().type().equals(ResourceType.DEPLOYMENTS))
+                .forEach(cache::put);
 
-assertThat(new EvictionDeadlines(cache).nextDeadline(harness.now())).isPresent();
-}
+        assertThat(new EvictionDeadlines(cache).nextDeadline(harness.now())).isPresent();
+    }
 
-@Test
+    @Test
     void theInternerKeepsOneOfTheValuesWithEqualHashCodes() {
         var interner = new ModelInterner();
         List<String> first = interner.intern(List.of("an"));

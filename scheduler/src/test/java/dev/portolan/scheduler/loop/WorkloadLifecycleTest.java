@@ -1,9 +1,5 @@
 package dev.portolan.scheduler.loop;
 
-import dev.portolan.scheduler.loop.step.SchedulingInput;
-import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.workload.ReservationAnnotation;
-
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
@@ -14,6 +10,9 @@ import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.workload.ReservationAnnotation;
+import dev.portolan.scheduler.loop.step.SchedulingInput;
 
 import org.junit.jupiter.api.Test;
 
@@ -52,22 +51,28 @@ class WorkloadLifecycleTest {
                 .hasSize(1);
     }
 
-    @Test void aReservationThatIsRenewedDuringItsDeletionLastsUntilTheNewExpiry() {
-harness.apply(reservedFor(10)).apply(reservedFor(600));
-ResourceKey key = harness.stored("Deployment", "web").orElseThrow().key();
+    @Test
+    void aReservationThatIsRenewedDuringItsDeletionLastsUntilTheNewExpiry() {
+        harness.apply(reservedFor(10)).apply(reservedFor(600));
+        ResourceKey key = harness.stored("Deployment", "web").orElseThrow().key();
 
-harness.deliver(new SchedulingInput.WriteFailed(key, "modified concurrently"));
+        harness.deliver(new SchedulingInput.WriteFailed(key, "modified concurrently"));
 
-assertThat(harness.advanceTime(Duration.ofSeconds(599)).stored("Deployment", "web")).isPresent();
-assertThat(harness.advanceTime(Duration.ofSeconds(1)).stored("Deployment", "web")).isEmpty();
-}
+        assertThat(harness.advanceTime(Duration.ofSeconds(599)).stored("Deployment", "web"))
+                .isPresent();
+        assertThat(harness.advanceTime(Duration.ofSeconds(1)).stored("Deployment", "web"))
+                .isEmpty();
+    }
 
-private Document reservedFor(int seconds) {
-String expiry = harness.now().plusSeconds(seconds).toString();
-return web.edit(root -> root.withObject("/metadata/annotations").put(ReservationAnnotation.UNTIL_ANNOTATION, expiry));
-}
+    private Document reservedFor(int seconds) {
+        String expiry = harness.now().plusSeconds(seconds).toString();
+        return web.edit(root ->
+                root.withObject("/metadata/annotations")
+                        .put(ReservationAnnotation.UNTIL_ANNOTATION, expiry));
+    }
 
-@Test void aDaemonSetIsNeverDivided() {
+    @Test
+    void aDaemonSetIsNeverDivided() {
         harness.apply(web.edit(root -> root.put("kind", "DaemonSet")));
         assertThat(decider.requests.getLast().policy().spec().replicas())
                 .isEqualTo(ReplicaRule.DUPLICATE);

@@ -132,7 +132,9 @@ class PlacementObjectiveTest {
         PlacementRequest weighted =
                 aDeployment("fixed")
                         .requestWith(
-                                aPolicy("weighed").dividing(Division.Weighted).withClusterWeight(1, "a"));
+                                aPolicy("weighed")
+                                        .dividing(Division.Weighted)
+                                        .withClusterWeight(1, "a"));
 
         assertThat(duplicated.policy().spec().replicas().mode())
                 .isEqualTo(ReplicaRule.Mode.Duplicate);

@@ -1,7 +1,6 @@
 package dev.portolan.scheduler.loop.cache;
 
 import dev.portolan.model.resource.Namespace;
-
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -22,7 +21,7 @@ public final class ChangeTracker {
 
     private final Set<ResourceKey> changedPlacements = new HashSet<>();
     private final Set<Namespace> changedNamespaces = new HashSet<>();
-private boolean membersChanged;
+    private boolean membersChanged;
     private boolean servicesChanged;
     private boolean rebuildNeeded = true;
 
@@ -48,14 +47,20 @@ private boolean membersChanged;
     }
 
     /** Records a change of a quota or of a policy with workload affinity. */
-void invalidateNamespace(Namespace namespace) {
-if (namespace.isNone() || changedNamespaces.size() >= MAX_PLACEMENTS) { invalidateAll(); } else { changedNamespaces.add(namespace); }
-}
+    void invalidateNamespace(Namespace namespace) {
+        if (namespace.isNone() || changedNamespaces.size() >= MAX_PLACEMENTS) {
+            invalidateAll();
+        } else {
+            changedNamespaces.add(namespace);
+        }
+    }
 
-public List<Namespace> changedNamespaces() { return List.copyOf(changedNamespaces); }
+    public List<Namespace> changedNamespaces() {
+        return List.copyOf(changedNamespaces);
+    }
 
-/**
- * Forces a full rebuild, for a change that affects all placements or whose extent is unknown.
+    /**
+     * Forces a full rebuild, for a change that affects all placements or whose extent is unknown.
      */
     public void invalidateAll() {
         rebuildNeeded = true;
@@ -77,7 +82,8 @@ public List<Namespace> changedNamespaces() { return List.copyOf(changedNamespace
     public List<ResourceKey> drain() {
         List<ResourceKey> changed = new ArrayList<>(changedPlacements);
         changedPlacements.clear();
-        changedNamespaces.clear(); membersChanged = false;
+        changedNamespaces.clear();
+        membersChanged = false;
         servicesChanged = false;
         rebuildNeeded = false;
         return changed;

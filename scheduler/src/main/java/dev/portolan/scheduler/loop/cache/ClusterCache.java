@@ -1,8 +1,5 @@
 package dev.portolan.scheduler.loop.cache;
 
-import java.util.stream.Stream;
-import java.util.SortedMap;
-
 import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -32,7 +29,6 @@ import dev.portolan.scheduler.loop.workload.WorkloadReader;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,9 +36,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The scheduling loop's copy of the store, like an informer cache in Kubernetes. Member clusters,
@@ -114,7 +112,9 @@ public final class ClusterCache {
         }
         revision = event.revision();
         if (event.type() == WatchEvent.Type.DELETED) {
-            ResourceKey key = event.object().key(); indexedRule(key).ifPresent(_ -> changes.invalidateNamespace(key.namespace())); remove(key);
+            ResourceKey key = event.object().key();
+            indexedRule(key).ifPresent(_ -> changes.invalidateNamespace(key.namespace()));
+            remove(key);
         } else {
             put(event.object());
         }
@@ -124,7 +124,8 @@ public final class ClusterCache {
     public void put(StoredObject object) {
         Optional<Record> before = indexedRule(object.key());
         replace(object);
-        if (!before.equals(indexedRule(object.key()))) { changes.invalidateNamespace(object.key().namespace());
+        if (!before.equals(indexedRule(object.key()))) {
+            changes.invalidateNamespace(object.key().namespace());
         }
     }
 
@@ -179,9 +180,9 @@ public final class ClusterCache {
      */
     private static Placement readPlacement(Document document) {
         Placement placement = Placement.read(document);
-        long replicas = placement.spec().clusters().stream().mapToLong(ClusterReplicas::replicas).sum();
-var _ =
-                placement.spec().request().times(replicas);
+        long replicas =
+                placement.spec().clusters().stream().mapToLong(ClusterReplicas::replicas).sum();
+        var _ = placement.spec().request().times(replicas);
         return placement;
     }
 
@@ -253,19 +254,27 @@ var _ =
 
     /** Returns the objects of a type in a namespace, sorted by name. */
     public List<Document> list(ResourceType type, Namespace namespace) {
-        return slice(objects, type, namespace).map(StoredObject::content).toList(); }
+        return slice(objects, type, namespace).map(StoredObject::content).toList();
+    }
 
-public List<ResourceKey> keys(ResourceType type, Namespace namespace) { return slice(objects, type, namespace).map(StoredObject::key).toList(); }
+    public List<ResourceKey> keys(ResourceType type, Namespace namespace) {
+        return slice(objects, type, namespace).map(StoredObject::key).toList();
+    }
 
-private static <T> Stream<T> slice(SortedMap<ResourceKey, T> index, ResourceType type, Namespace namespace) {
-Stream.Builder<T> found = Stream.builder();
-for (var entry : index.tailMap(new ResourceKey(type, namespace, "")).entrySet()) {
-if (!entry.getKey().type().equals(type) || !entry.getKey().namespace().equals(namespace)) { break; }
-found.add(entry.getValue());
-}
-return found.build();}
+    private static <T> Stream<T> slice(
+            SortedMap<ResourceKey, T> index, ResourceType type, Namespace namespace) {
+        Stream.Builder<T> found = Stream.builder();
+        for (var entry : index.tailMap(new ResourceKey(type, namespace, "")).entrySet()) {
+            if (!entry.getKey().type().equals(type)
+                    || !entry.getKey().namespace().equals(namespace)) {
+                break;
+            }
+            found.add(entry.getValue());
+        }
+        return found.build();
+    }
 
-public Map<ClusterName, MemberCluster> members() {
+    public Map<ClusterName, MemberCluster> members() {
         return members;
     }
 
@@ -323,8 +332,7 @@ public Map<ClusterName, MemberCluster> members() {
     }
 
     public List<PlacementQuota> quotasOf(Namespace namespace) {
-        return slice(quotas, ResourceType.PLACEMENT_QUOTAS, namespace)
-                .toList();
+        return slice(quotas, ResourceType.PLACEMENT_QUOTAS, namespace).toList();
     }
 
     public Collection<MemberService> services() {

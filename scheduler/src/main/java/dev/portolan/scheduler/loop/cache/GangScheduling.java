@@ -36,9 +36,18 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
 
     /** Returns the unplaced members of the batch's gangs that are not in the batch themselves. */
     public List<ResourceKey> missingMembers(Map<ResourceKey, SelectedWorkload> selected) {
-        return selected.entrySet().stream().flatMap(entry -> keyOf(entry.getValue().workload()).filter(_ -> needsInitialPlacement(entry.getKey())).stream()).distinct().flatMap(gang -> workloads.membersOf(gang).stream()).filter(key -> !selected.containsKey(key) && !isPlaced(key)).toList(); }
+        return selected.entrySet().stream()
+                .flatMap(entry ->
+                        keyOf(entry.getValue().workload())
+                                .filter(_ -> needsInitialPlacement(entry.getKey()))
+                                .stream())
+                .distinct()
+                .flatMap(gang -> workloads.membersOf(gang).stream())
+                .filter(key -> !selected.containsKey(key) && !isPlaced(key))
+                .toList();
+    }
 
-/**
+    /**
      * Returns the highest priority among the members of a workload's gang in the batch, or its own
      * priority if it has no gang.
      */
@@ -112,7 +121,8 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
                                     ? 0
                                     : plan.workload().gang().map(WorkloadGang::size).orElse(0));
         }
-        long present = keys.size() + workloads.membersOf(gangKey).stream().filter(this::isPlaced).count();
+        long present =
+                keys.size() + workloads.membersOf(gangKey).stream().filter(this::isPlaced).count();
         return present < requiredSize
                 ? Optional.of(
                         "gang "
@@ -125,4 +135,9 @@ public record GangScheduling(ClusterCache cache, WorkloadCache workloads) {
                 : Optional.empty();
     }
 
-    private boolean isPlaced(ResourceKey key) { return cache.placement(key).filter(placement -> !placement.spec().clusters().isEmpty()).isPresent(); }}
+    private boolean isPlaced(ResourceKey key) {
+        return cache.placement(key)
+                .filter(placement -> !placement.spec().clusters().isEmpty())
+                .isPresent();
+    }
+}

@@ -1,7 +1,5 @@
 package dev.portolan.scheduler.loop.cache;
 
-import java.util.stream.Collectors;
-
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.placement.PluginResponse;
 import dev.portolan.model.policy.PluginRule;
@@ -22,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Caches the responses of external placement plugins for each workload. A plugin is called before a
@@ -45,9 +44,13 @@ public final class PluginResponseCache {
     }
 
     /** Returns a new, mutable set of the placements that have a call in flight. */
-public Set<ResourceKey> awaitingResponse() { return callsInFlight.stream().map(CallKey::placement).collect(Collectors.toCollection(HashSet::new)); }
+    public Set<ResourceKey> awaitingResponse() {
+        return callsInFlight.stream()
+                .map(CallKey::placement)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
 
-void forget(ResourceKey placement) {
+    void forget(ResourceKey placement) {
         responses.remove(placement);
     }
 
@@ -108,8 +111,10 @@ void forget(ResourceKey placement) {
             ResourceKey placement, SelectedWorkload selected, ClusterCache cache, Instant now) {
         List<SchedulingEffect.CallPlugin> calls = new ArrayList<>();
         List<PluginRule> rules = selected.policy().spec().plugins();
-Optional.ofNullable(responses.get(placement)).ifPresent(byPlugin -> byPlugin.keySet().retainAll(rules.stream().map(PluginRule::name).toList()));
-for (PluginRule rule : rules) {
+        Optional.ofNullable(responses.get(placement))
+                .ifPresent(byPlugin ->
+                        byPlugin.keySet().retainAll(rules.stream().map(PluginRule::name).toList()));
+        for (PluginRule rule : rules) {
             CachedResponse cached = responses.getOrDefault(placement, Map.of()).get(rule.name());
             boolean isFresh =
                     cached != null

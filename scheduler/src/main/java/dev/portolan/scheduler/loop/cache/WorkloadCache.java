@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop.cache;
 
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
+
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.DocumentException;
@@ -20,14 +21,12 @@ import dev.portolan.scheduler.loop.workload.WorkloadReader;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /**
  * Maps each placement key to its template (the manifest that the user applied) and, once a policy
@@ -47,7 +46,8 @@ public final class WorkloadCache {
      */
     private final TreeMap<Integer, Integer> countByPriority = new TreeMap<>();
 
-    private final SetMultimap<GangScheduling.GangKey, ResourceKey> gangMembers = MultimapBuilder.hashKeys().treeSetValues().build();
+    private final SetMultimap<GangScheduling.GangKey, ResourceKey> gangMembers =
+            MultimapBuilder.hashKeys().treeSetValues().build();
 
     /** A template, the workload parsed from it, and the policy that selects it. */
     public record SelectedWorkload(
@@ -103,14 +103,23 @@ public final class WorkloadCache {
 
     /** Returns the placements whose workloads depend on an object, or may start to. */
     public List<ResourceKey> dependentsOf(StoredObject object) {
-        return placementKeysIn(object.key().namespace()).stream().filter(placement -> dependsOn(placement, object)).toList(); }
+        return placementKeysIn(object.key().namespace()).stream()
+                .filter(placement -> dependsOn(placement, object))
+                .toList();
+    }
 
-private boolean dependsOn(ResourceKey placement, StoredObject object) {
-Workload workload = parsed.get(placement);
-return workload != null && workload.request().pods() > 0 && (workload.dependencies().contains(object.key()) || template(placement).filter(template -> WorkloadReader.mayUseImplicitly(template.content(), object)).isPresent());
-}
+    private boolean dependsOn(ResourceKey placement, StoredObject object) {
+        Workload workload = parsed.get(placement);
+        return workload != null
+                && workload.request().pods() > 0
+                && (workload.dependencies().contains(object.key())
+                        || template(placement)
+                                .filter(template ->
+                                        WorkloadReader.mayUseImplicitly(template.content(), object))
+                                .isPresent());
+    }
 
-/** Returns the template to place; empty if it is missing, terminating, or a finished Job. */
+    /** Returns the template to place; empty if it is missing, terminating, or a finished Job. */
     public Optional<StoredObject> template(ResourceKey placement) {
         return Optional.ofNullable(templateKeys.get(placement))
                 .flatMap(cache::get)
@@ -204,9 +213,11 @@ return workload != null && workload.request().pods() > 0 && (workload.dependenci
     }
 
     /** Returns a live view of the placement keys of a gang's parsed workloads. */
-Set<ResourceKey> membersOf(GangScheduling.GangKey gang) { return gangMembers.get(gang); }
+    Set<ResourceKey> membersOf(GangScheduling.GangKey gang) {
+        return gangMembers.get(gang);
+    }
 
-public Optional<Workload> get(ResourceKey placement) {
+    public Optional<Workload> get(ResourceKey placement) {
         return Optional.ofNullable(parsed.get(placement));
     }
 
@@ -236,18 +247,19 @@ public Optional<Workload> get(ResourceKey placement) {
     }
 
     private void index(ResourceKey placement, Workload workload) {
-GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.put(gang, placement));
-countByPriority.merge(workload.priority().value(), 1, Integer::sum);
-}
+        GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.put(gang, placement));
+        countByPriority.merge(workload.priority().value(), 1, Integer::sum);
+    }
 
-private void unindex(ResourceKey placement, @Nullable Workload workload) {
-if (workload != null) {
-GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.remove(gang, placement));
-countByPriority.computeIfPresent(workload.priority().value(), (_, count) -> count == 1 ? null : count - 1);
-}
-}
+    private void unindex(ResourceKey placement, @Nullable Workload workload) {
+        if (workload != null) {
+            GangScheduling.keyOf(workload).ifPresent(gang -> gangMembers.remove(gang, placement));
+            countByPriority.computeIfPresent(
+                    workload.priority().value(), (_, count) -> count == 1 ? null : count - 1);
+        }
+    }
 
-public boolean hasPriorityBelow(int priority) {
+    public boolean hasPriorityBelow(int priority) {
         return !countByPriority.isEmpty() && countByPriority.firstKey() < priority;
     }
 }

@@ -150,7 +150,8 @@ public final class PlacementRenderer {
             String reason,
             Instant now) {
         Placement before = Placement.read(stored.content());
-        int evicted = ClusterReplicas.total(before.spec().clusters()) - ClusterReplicas.total(remaining);
+        int evicted =
+                ClusterReplicas.total(before.spec().clusters()) - ClusterReplicas.total(remaining);
         List<Placement.Decision> history =
                 prependToHistory(before.status(), remaining, reason, now);
         Document content =
@@ -241,8 +242,6 @@ public final class PlacementRenderer {
         spec.remove("basedOn");
         spec.set("clusters", Json.array(clusters));
     }
-
-    
 
     private static Placement.Status status(
             Plan plan,

@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop.policy;
 
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -39,10 +40,11 @@ public final class WorkloadAffinityIndex {
             new TreeMap<>();
 
     /** For each namespace, the placements whose required terms target it. */
-    private final SetMultimap<Namespace, ResourceKey> constrainedByNamespace = MultimapBuilder.hashKeys().treeSetValues().build();
+    private final SetMultimap<Namespace, ResourceKey> constrainedByNamespace =
+            MultimapBuilder.hashKeys().treeSetValues().build();
 
-/** True if no policy had terms when the index was created. It then ignores all placements. */
-private final boolean disabled;
+    /** True if no policy had terms when the index was created. It then ignores all placements. */
+    private final boolean disabled;
 
     /**
      * Creates an empty index.
@@ -54,19 +56,31 @@ private final boolean disabled;
             Function<ResourceKey, Map<String, String>> labels) {
         this.labels = labels;
         setPolicies(policies);
-this.disabled = this.policies.isEmpty();
-}
+        this.disabled = this.policies.isEmpty();
+    }
 
-/** Replaces the policies. Remove the placements of changed policies first, and add them again afterwards. */
-public void setPolicies(Collection<PlacementPolicy> all) {
-policies.clear();
-for (PlacementPolicy policy : all) { if (terms(policy).findAny().isPresent()) { policies.put(policy.display(), policy); } }
-}
+    /**
+     * Replaces the policies. Remove the placements of changed policies first, and add them again
+     * afterwards.
+     */
+    public void setPolicies(Collection<PlacementPolicy> all) {
+        policies.clear();
+        for (PlacementPolicy policy : all) {
+            if (terms(policy).findAny().isPresent()) {
+                policies.put(policy.display(), policy);
+            }
+        }
+    }
 
-/** Returns true if the first policy with terms has appeared, so that all placements need a new index. */
-public boolean needsRebuild() { return disabled && !policies.isEmpty(); }
+    /**
+     * Returns true if the first policy with terms has appeared, so that all placements need a new
+     * index.
+     */
+    public boolean needsRebuild() {
+        return disabled && !policies.isEmpty();
+    }
 
-/** Adds or replaces a placement. Objects without pods are ignored. */
+    /** Adds or replaces a placement. Objects without pods are ignored. */
     public void put(Placement placement) {
         if (disabled || placement.spec().request().pods() == 0) {
             return;
@@ -76,9 +90,7 @@ public boolean needsRebuild() { return disabled && !policies.isEmpty(); }
                 .computeIfAbsent(key.namespace(), namespace -> new TreeMap<>())
                 .put(key, placement);
         targetNamespaces(placement)
-                .forEach(namespace ->
-                        constrainedByNamespace
-                                .put(namespace, key));
+                .forEach(namespace -> constrainedByNamespace.put(namespace, key));
     }
 
     /** Removes a placement, which must be the version that was added. */
@@ -87,8 +99,7 @@ public boolean needsRebuild() { return disabled && !policies.isEmpty(); }
         Optional.ofNullable(placementsByNamespace.get(key.namespace()))
                 .ifPresent(entries -> entries.remove(key));
         targetNamespaces(placement)
-                .forEach(namespace ->
-                        constrainedByNamespace.remove(namespace, key));
+                .forEach(namespace -> constrainedByNamespace.remove(namespace, key));
     }
 
     /** Returns the namespaces that a placement's required terms target. */

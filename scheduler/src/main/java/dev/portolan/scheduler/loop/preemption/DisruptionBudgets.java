@@ -1,10 +1,5 @@
 package dev.portolan.scheduler.loop.preemption;
 
-import java.util.HashMap;
-import dev.portolan.model.resource.Namespace;
-import java.util.Map;
-import java.util.List;
-
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.placement.ClusterReplicas;
@@ -12,50 +7,74 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
-import dev.portolan.scheduler.loop.cache.WorkloadCache;
 import dev.portolan.scheduler.loop.workload.PodTemplate;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * Evaluates the PodDisruptionBudgets that limit preemption. A budget applies to the sum of a
- * workload's replicas in all member clusters. As in Kubernetes, a missing or malformed selector selects no pods. A malformed amount allows no disruption. An instance is valid for one search.
+ * workload's replicas in all member clusters. As in Kubernetes, a missing or malformed selector
+ * selects no pods. A malformed amount allows no disruption. An instance is valid for one search.
  */
 final class DisruptionBudgets {
-private static final int PERCENT = 100;
+    private static final int PERCENT = 100;
 
-private record Budget(LabelSelector selector, Document object) {}
+    private record Budget(LabelSelector selector, Document object) {}
 
-private final ClusterCache cache;
-private final Map<Namespace, List<Budget>> byNamespace = new HashMap<>();
+    private final ClusterCache cache;
+    private final Map<Namespace, List<Budget>> byNamespace = new HashMap<>();
 
-DisruptionBudgets(ClusterCache cache) { this.cache = cache; }
+    DisruptionBudgets(ClusterCache cache) {
+        this.cache = cache;
+    }
 
-/** Returns the number of replicas that a placement may lose under all budgets that select its pods. */
-int disruptionsAllowed(Placement placement, Document template) {
-int placed = ClusterReplicas.total(placement.spec().clusters());
-var labels = PodTemplate.of(template).labels();
-long allowed = placed;
-for (Budget budget : byNamespace.computeIfAbsent(placement.namespace(), this::budgetsIn)) {
-if (budget.selector().matches(labels)) {
-try { allowed = Math.min(allowed, allowedBy(budget.object(), placed, placement.spec().replicas())); } catch (NumberFormatException e) { return 0; }
-}
-}
-return Math.clamp(allowed, 0, placed);
-}
+    /**
+     * Returns the number of replicas that a placement may lose under all budgets that select its
+     * pods.
+     */
+    int disruptionsAllowed(Placement placement, Document template) {
+        int placed = ClusterReplicas.total(placement.spec().clusters());
+        var labels = PodTemplate.of(template).labels();
+        long allowed = placed;
+        for (Budget budget : byNamespace.computeIfAbsent(placement.namespace(), this::budgetsIn)) {
+            if (budget.selector().matches(labels)) {
+                try {
+                    allowed =
+                            Math.min(
+                                    allowed,
+                                    allowedBy(
+                                            budget.object(), placed, placement.spec().replicas()));
+                } catch (NumberFormatException e) {
+                    return 0;
+                }
+            }
+        }
+        return Math.clamp(allowed, 0, placed);
+    }
 
-private List<Budget> budgetsIn(Namespace namespace) {
-return cache.list(ResourceType.DISRUPTION_BUDGETS, namespace).stream().filter(object -> object.at("spec", "selector").isObject()).flatMap(object -> parse(object).stream()).toList();
-}
+    private List<Budget> budgetsIn(Namespace namespace) {
+        return cache.list(ResourceType.DISRUPTION_BUDGETS, namespace).stream()
+                .filter(object -> object.at("spec", "selector").isObject())
+                .flatMap(object -> parse(object).stream())
+                .toList();
+    }
 
-private static Optional<Budget> parse(Document object) {
-try { return Optional.of(new Budget(object.read(LabelSelector.class, "spec", "selector"), object)); } catch (DocumentException e) { return Optional.empty(); }
-}
+    private static Optional<Budget> parse(Document object) {
+        try {
+            return Optional.of(
+                    new Budget(object.read(LabelSelector.class, "spec", "selector"), object));
+        } catch (DocumentException e) {
+            return Optional.empty();
+        }
+    }
 
-private static long allowedBy(Document budget, int placed, int desired) {
+    private static long allowedBy(Document budget, int placed, int desired) {
         JsonNode minAvailable = budget.at("spec", "minAvailable");
         JsonNode maxUnavailable = budget.at("spec", "maxUnavailable");
         return maxUnavailable.isMissingNode()

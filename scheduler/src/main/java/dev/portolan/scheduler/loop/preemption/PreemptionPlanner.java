@@ -1,15 +1,14 @@
 package dev.portolan.scheduler.loop.preemption;
 
-import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.Document;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
@@ -144,8 +143,7 @@ public final class PreemptionPlanner {
             Plan plan,
             Placement nominee,
             Instant now) {
-        int nominated =
-                ClusterReplicas.total(nominee.status().nominated());
+        int nominated = ClusterReplicas.total(nominee.status().nominated());
         Plan afterTermination =
                 view.decide(
                         decider,
@@ -160,27 +158,44 @@ public final class PreemptionPlanner {
     private List<Victim> candidates(int preemptorPriority) {
         DisruptionBudgets budgets = new DisruptionBudgets(cache);
         ProtectedVolumeLocator volumes = cache.protectedVolumes();
-        List<Placement> preemptible = cache.placements().values().stream().filter(placement -> priorityOf(placement) < preemptorPriority).filter(placement -> placement.spec().request().pods() > 0).filter(placement -> !inFlight.contains(placement.key())).sorted(Comparator.comparingInt(this::priorityOf).thenComparingLong(placement -> -placement.spec().request().cpu().value())).toList();
-List<Victim> candidates = new ArrayList<>();
-for (Placement placement : preemptible) {
-int remaining = MAX_CANDIDATES - candidates.size();
-if (remaining == 0) { break; }
-Optional<Document> template = workloads.template(placement.key()).map(StoredObject::content);
-if (template.isPresent() && volumes.applicationFor(placement.workload()).isEmpty()) {
-int budget = budgets.disruptionsAllowed(placement, template.get());
-for (ClusterReplicas unit : PreemptionUnits.of(template.get(), placement.spec().clusters(), budget, remaining)) {
-candidates.add(new Victim(placement, unit.cluster(), unit.replicas()));
-}
-}
-}
-return candidates;
-}
+        List<Placement> preemptible =
+                cache.placements().values().stream()
+                        .filter(placement -> priorityOf(placement) < preemptorPriority)
+                        .filter(placement -> placement.spec().request().pods() > 0)
+                        .filter(placement -> !inFlight.contains(placement.key()))
+                        .sorted(
+                                Comparator.comparingInt(this::priorityOf)
+                                        .thenComparingLong(placement ->
+                                                -placement.spec().request().cpu().value()))
+                        .toList();
+        List<Victim> candidates = new ArrayList<>();
+        for (Placement placement : preemptible) {
+            int remaining = MAX_CANDIDATES - candidates.size();
+            if (remaining == 0) {
+                break;
+            }
+            Optional<Document> template =
+                    workloads.template(placement.key()).map(StoredObject::content);
+            if (template.isPresent() && volumes.applicationFor(placement.workload()).isEmpty()) {
+                int budget = budgets.disruptionsAllowed(placement, template.get());
+                for (ClusterReplicas unit :
+                        PreemptionUnits.of(
+                                template.get(), placement.spec().clusters(), budget, remaining)) {
+                    candidates.add(new Victim(placement, unit.cluster(), unit.replicas()));
+                }
+            }
+        }
+        return candidates;
+    }
 
-private int priorityOf(Placement placement) {
-return workloads.get(placement.key()).map(workload -> workload.priority().value()).orElse(Integer.MAX_VALUE);
-}
+    private int priorityOf(Placement placement) {
+        return workloads
+                .get(placement.key())
+                .map(workload -> workload.priority().value())
+                .orElse(Integer.MAX_VALUE);
+    }
 
-/**
+    /**
      * Finds, by binary search, the shortest prefix of the candidates that helps as much as evicting
      * all of them.
      */

@@ -20,7 +20,8 @@ final class PreemptionUnits {
      *
      * @param budget the maximum number of replicas in all units together
      */
-    static List<ClusterReplicas> of(Document template, List<ClusterReplicas> shares, int budget, int maxUnits) {
+    static List<ClusterReplicas> of(
+            Document template, List<ClusterReplicas> shares, int budget, int maxUnits) {
         if (template.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
                 .equals("Delete")) {
             return List.of();

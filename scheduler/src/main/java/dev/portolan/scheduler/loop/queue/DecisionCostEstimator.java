@@ -1,11 +1,10 @@
 package dev.portolan.scheduler.loop.queue;
 
-import dev.portolan.model.workload.Workload;
-
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
 
@@ -22,7 +21,7 @@ final class DecisionCostEstimator {
     private static final int CEL_COST_PER_UNIT = 2_000;
     private static final int REPLICAS_PER_UNIT = 1_000;
     private static final int SCANNED_PLACEMENTS_PER_UNIT = 500;
-private static final int TEMPLATE_BYTES_PER_UNIT = 32 * 1024;
+    private static final int TEMPLATE_BYTES_PER_UNIT = 32 * 1024;
     private static final int SCANNED_BYTES_PER_UNIT = 256 * 1024;
 
     private final ClusterCache cache;
@@ -41,12 +40,22 @@ private static final int TEMPLATE_BYTES_PER_UNIT = 32 * 1024;
                         .template(placement)
                         .map(template -> templateCost(template.content()))
                         .orElse(0L)
-                + workloads.get(placement).map(workloads::gangSize).orElse(0) + (mayPreempt(placement) ? cache.placements().size() / SCANNED_PLACEMENTS_PER_UNIT : 0); }
+                + workloads.get(placement).map(workloads::gangSize).orElse(0)
+                + (mayPreempt(placement)
+                        ? cache.placements().size() / SCANNED_PLACEMENTS_PER_UNIT
+                        : 0);
+    }
 
-/** A search for victims scans all placements. */
-private boolean mayPreempt(ResourceKey placement) {
-return cache.unplaced().contains(placement) && workloads.get(placement).map(Workload::priority).filter(priority -> priority.preempts() && workloads.hasPriorityBelow(priority.value())).isPresent();
-}
+    /** A search for victims scans all placements. */
+    private boolean mayPreempt(ResourceKey placement) {
+        return cache.unplaced().contains(placement)
+                && workloads
+                        .get(placement)
+                        .map(Workload::priority)
+                        .filter(priority ->
+                                priority.preempts() && workloads.hasPriorityBelow(priority.value()))
+                        .isPresent();
+    }
 
     private static long templateCost(Document template) {
         return template.weight() / TEMPLATE_BYTES_PER_UNIT

@@ -7,14 +7,12 @@ import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.scheduler.loop.cache.ClusterCache;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -27,8 +25,12 @@ public final class EvictionDeadlines {
 
     private final List<Deadline> deadlines = new ArrayList<>();
 
-    /** Collects the deadlines of all cached placements. This runs outside the fair queue, so it must evaluate no policy selectors. */
-public EvictionDeadlines(ClusterCache cache) {for (Placement placement : cache.withBlockedPods()) {
+    /**
+     * Collects the deadlines of all cached placements. This runs outside the fair queue, so it must
+     * evaluate no policy selectors.
+     */
+    public EvictionDeadlines(ClusterCache cache) {
+        for (Placement placement : cache.withBlockedPods()) {
             placement.status().clusters().stream()
                     .flatMap(report ->
                             Stream.concat(
@@ -47,7 +49,9 @@ public EvictionDeadlines(ClusterCache cache) {for (Placement placement : cache.w
             for (ClusterReplicas share : entry.getValue().spec().clusters()) {
                 Instant since = lostSince.get(share.cluster());
                 if (since != null) {
-                    cache.matcher().policyOf(entry.getValue()).flatMap(policy -> policy.spec().unreachableToleration())
+                    cache.matcher()
+                            .policyOf(entry.getValue())
+                            .flatMap(policy -> policy.spec().unreachableToleration())
                             .ifPresent(toleration ->
                                     deadlines.add(
                                             new Deadline(entry.getKey(), since.plus(toleration))));

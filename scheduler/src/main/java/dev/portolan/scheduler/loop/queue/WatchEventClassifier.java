@@ -88,7 +88,8 @@ public final class WatchEventClassifier {
                             ? Scope.UNPLACED
                             : Scope.NOTHING;
         }
-        if (type.equals(ResourceType.PRIORITY_CLASSES) && (differs(event, "value") || differs(event, "globalDefault"))) {
+        if (type.equals(ResourceType.PRIORITY_CLASSES)
+                && (differs(event, "value") || differs(event, "globalDefault"))) {
             return Scope.EVERYTHING;
         }
         if (type.equals(ResourceType.PROTECTED_APPLICATIONS)) {
@@ -146,11 +147,13 @@ public final class WatchEventClassifier {
     }
 
     /** Returns true if a PodDisruptionBudget was changed or deleted. */
-static boolean mayAllowPreemption(WatchEvent event) {
-return event.object().key().type().equals(ResourceType.DISRUPTION_BUDGETS) && event.type() != WatchEvent.Type.ADDED && differs(event, "spec");
-}
+    static boolean mayAllowPreemption(WatchEvent event) {
+        return event.object().key().type().equals(ResourceType.DISRUPTION_BUDGETS)
+                && event.type() != WatchEvent.Type.ADDED
+                && differs(event, "spec");
+    }
 
-private static boolean refusalsDiffer(WatchEvent event) {
+    private static boolean refusalsDiffer(WatchEvent event) {
         return event.previous()
                 .filter(before -> !refusals(before).equals(refusals(event.object())))
                 .isPresent();

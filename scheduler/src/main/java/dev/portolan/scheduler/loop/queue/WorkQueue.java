@@ -1,7 +1,6 @@
 package dev.portolan.scheduler.loop.queue;
 
 import dev.portolan.model.cluster.Taint;
-
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -88,7 +86,7 @@ public final class WorkQueue {
         addNamespaces(cache.permissions().invalidate(key));
         WatchEventClassifier.Scope scope = classifier.classify(event, cache);
         capacityFreed |= WatchEventClassifier.mayAllowPreemption(event);
-switch (scope) {
+        switch (scope) {
             case NOTHING -> {}
             case OBJECT -> {
                 queue.add(WorkloadCache.placementKeyOf(event.object()));
@@ -150,27 +148,42 @@ switch (scope) {
     }
 
     /**
- * Queues every placement, except settled ones whose policy opts out through {@code spec.decideAgain}. Placements that are queued already stay queued.
- */
-private void addEverythingExcept(Predicate<RescheduleTriggers> optsOut) {
-if (cache.policies().values().stream().noneMatch(policy -> optsOut.test(policy.spec().decideAgain()))) {
-addEverything();
-return;
-}
-Stream.concat(workloads.placementKeys().stream(), cache.placements().keySet().stream()).filter(key -> !isExempt(key, optsOut)).forEach(queue::add);
-}
+     * Queues every placement, except settled ones whose policy opts out through {@code
+     * spec.decideAgain}. Placements that are queued already stay queued.
+     */
+    private void addEverythingExcept(Predicate<RescheduleTriggers> optsOut) {
+        if (cache.policies().values().stream()
+                .noneMatch(policy -> optsOut.test(policy.spec().decideAgain()))) {
+            addEverything();
+            return;
+        }
+        Stream.concat(workloads.placementKeys().stream(), cache.placements().keySet().stream())
+                .filter(key -> !isExempt(key, optsOut))
+                .forEach(queue::add);
+    }
 
-private boolean isExempt(ResourceKey key, Predicate<RescheduleTriggers> optsOut) {
-Optional<Placement> placement = inFlight.get(key).or(() -> cache.placement(key));
-return placement.flatMap(cache.matcher()::policyOf).filter(policy -> optsOut.test(policy.spec().decideAgain())).filter(policy -> isSettled(placement.orElseThrow(), policy)).isPresent();
-}
+    private boolean isExempt(ResourceKey key, Predicate<RescheduleTriggers> optsOut) {
+        Optional<Placement> placement = inFlight.get(key).or(() -> cache.placement(key));
+        return placement
+                .flatMap(cache.matcher()::policyOf)
+                .filter(policy -> optsOut.test(policy.spec().decideAgain()))
+                .filter(policy -> isSettled(placement.orElseThrow(), policy))
+                .isPresent();
+    }
 
-/** Returns true if all replicas are placed, and no taint such as a drain evicts any of them. */
-private boolean isSettled(Placement placement, PlacementPolicy policy) {
-return placement.status().unplaced() == 0 && placement.spec().clusters().stream().flatMap(share -> Stream.ofNullable(cache.members().get(share.cluster()))).flatMap(member -> member.spec().taints().stream()).filter(taint -> taint.effect() == Taint.Effect.NoExecute).allMatch(taint -> policy.spec().tolerations().stream().anyMatch(toleration -> toleration.tolerates(taint)));
-}
+    /** Returns true if all replicas are placed, and no taint such as a drain evicts any of them. */
+    private boolean isSettled(Placement placement, PlacementPolicy policy) {
+        return placement.status().unplaced() == 0
+                && placement.spec().clusters().stream()
+                        .flatMap(share -> Stream.ofNullable(cache.members().get(share.cluster())))
+                        .flatMap(member -> member.spec().taints().stream())
+                        .filter(taint -> taint.effect() == Taint.Effect.NoExecute)
+                        .allMatch(taint ->
+                                policy.spec().tolerations().stream()
+                                        .anyMatch(toleration -> toleration.tolerates(taint)));
+    }
 
-/**
+    /**
      * Queues the objects in the given namespaces, and all cluster-scoped objects, which include the
      * Namespaces themselves.
      */
@@ -202,21 +215,28 @@ return placement.status().unplaced() == 0 && placement.spec().clusters().stream(
         addAffectedByAffinity();
         addWaitingForCapacity();
         return queue.poll(
-                Math.max(0, limit), busyKeys(),
+                Math.max(0, limit),
+                busyKeys(),
                 new DecisionCostEstimator(cache, workloads)::estimate);
     }
 
     /** Returns true if a queued placement can be polled now. */
     public boolean hasReady() {
-        return queue.hasReady(busyKeys()); }
+        return queue.hasReady(busyKeys());
+    }
 
-/** Returns the placements that await a commit or a plugin. Both count against their namespace's budget. */
-private Set<ResourceKey> busyKeys() {
-Set<ResourceKey> busy = workloads.pluginResponses().awaitingResponse();
-if (busy.isEmpty()) { return inFlight.keys(); }
-busy.addAll(inFlight.keys());
-return busy;
-}
+    /**
+     * Returns the placements that await a commit or a plugin. Both count against their namespace's
+     * budget.
+     */
+    private Set<ResourceKey> busyKeys() {
+        Set<ResourceKey> busy = workloads.pluginResponses().awaitingResponse();
+        if (busy.isEmpty()) {
+            return inFlight.keys();
+        }
+        busy.addAll(inFlight.keys());
+        return busy;
+    }
 
     public void remove(ResourceKey placement) {
         queue.remove(placement);

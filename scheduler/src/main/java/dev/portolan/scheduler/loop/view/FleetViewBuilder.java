@@ -2,6 +2,7 @@ package dev.portolan.scheduler.loop.view;
 
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -23,9 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -45,8 +44,10 @@ final class FleetViewBuilder {
 
     private final Map<ClusterName, ClusterTotals> totalsByCluster = new HashMap<>();
     private final Map<ResourceKey, TrackedPlacement> placements = new HashMap<>();
-    private final SetMultimap<ServiceRef, ResourceKey> backendsByService = MultimapBuilder.hashKeys().treeSetValues().build();
-    private final SetMultimap<ServiceRef, ResourceKey> callersByService = MultimapBuilder.hashKeys().treeSetValues().build();
+    private final SetMultimap<ServiceRef, ResourceKey> backendsByService =
+            MultimapBuilder.hashKeys().treeSetValues().build();
+    private final SetMultimap<ServiceRef, ResourceKey> callersByService =
+            MultimapBuilder.hashKeys().treeSetValues().build();
     private final Map<ServiceRef, Map<ClusterName, Integer>> memberEndpoints = new TreeMap<>();
     private final WorkloadAffinityIndex affinityIndex;
 

@@ -37,13 +37,19 @@ public final class QuotaUsageTracker {
         }
     }
 
-    /** Replaces a namespace's quotas. Remove its placements first, and add them again afterwards. */
-void setQuotas(Namespace namespace, List<PlacementQuota> current) {
-totalsByNamespace.remove(namespace);
-if (current.isEmpty()) { quotas.remove(namespace); } else { quotas.put(namespace, current); }
-}
+    /**
+     * Replaces a namespace's quotas. Remove its placements first, and add them again afterwards.
+     */
+    void setQuotas(Namespace namespace, List<PlacementQuota> current) {
+        totalsByNamespace.remove(namespace);
+        if (current.isEmpty()) {
+            quotas.remove(namespace);
+        } else {
+            quotas.put(namespace, current);
+        }
+    }
 
-/** Adds or replaces a placement. */
+    /** Adds or replaces a placement. */
     void put(Placement placement) {
         if (!quotas.containsKey(placement.namespace())) {
             return;

@@ -1,10 +1,5 @@
 package dev.portolan.scheduler.loop.view;
 
-import java.util.ArrayList;
-import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.Namespace;
-import java.util.List;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.FleetView;
@@ -14,7 +9,9 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.loop.batch.BatchOptimizer;
 import dev.portolan.scheduler.loop.cache.ChangeTracker;
@@ -25,6 +22,8 @@ import dev.portolan.scheduler.loop.policy.WorkloadAffinityIndex;
 import dev.portolan.scheduler.loop.volume.VolumeClaimIndex;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -165,20 +164,27 @@ public final class SchedulingView {
             fleet.setServices(cache.services());
         }
         List<Namespace> namespaces = changes.changedNamespaces();
-changes.drain().forEach(this::reindex);
-if (!namespaces.isEmpty()) { reindexNamespaces(namespaces); }
-}
+        changes.drain().forEach(this::reindex);
+        if (!namespaces.isEmpty()) {
+            reindexNamespaces(namespaces);
+        }
+    }
 
-/** Applies changed quotas and affinity terms without visiting other tenants' placements. */
-private void reindexNamespaces(List<Namespace> namespaces) {
-List<ResourceKey> keys = new ArrayList<>(inFlight.keys());
-namespaces.forEach(namespace -> keys.addAll(cache.keys(ResourceType.PLACEMENTS, namespace)));
-keys.forEach(fleet::remove);
-keys.forEach(quotas::remove);
-affinityIndex.setPolicies(cache.policies().values());
-namespaces.forEach(namespace -> quotas.setQuotas(namespace, cache.quotasOf(namespace)));
-if (affinityIndex.needsRebuild()) { rebuild(); } else { keys.forEach(this::reindex); }
-}
+    /** Applies changed quotas and affinity terms without visiting other tenants' placements. */
+    private void reindexNamespaces(List<Namespace> namespaces) {
+        List<ResourceKey> keys = new ArrayList<>(inFlight.keys());
+        namespaces.forEach(
+                namespace -> keys.addAll(cache.keys(ResourceType.PLACEMENTS, namespace)));
+        keys.forEach(fleet::remove);
+        keys.forEach(quotas::remove);
+        affinityIndex.setPolicies(cache.policies().values());
+        namespaces.forEach(namespace -> quotas.setQuotas(namespace, cache.quotasOf(namespace)));
+        if (affinityIndex.needsRebuild()) {
+            rebuild();
+        } else {
+            keys.forEach(this::reindex);
+        }
+    }
 
     private void rebuild() {
         affinityIndex = workloads.newAffinityIndex();

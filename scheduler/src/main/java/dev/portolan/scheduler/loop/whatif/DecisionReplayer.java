@@ -109,10 +109,16 @@ public final class DecisionReplayer implements PlacementExplainer {
             if (key.type().equals(ResourceType.PLACEMENTS)
                     && event.type() != WatchEvent.Type.DELETED
                     && !key.equals(except)) {
-                Optional<Placement.Spec> before = event.previous().flatMap(object -> LenientReader.read(object, Placement::read)).map(Placement::spec);
-LenientReader.read(event.object(), Placement::read).filter(other -> !before.equals(Optional.of(other.spec()))).ifPresent(decisions::add);
-}}
-return decisions;
+                Optional<Placement.Spec> before =
+                        event.previous()
+                                .flatMap(object -> LenientReader.read(object, Placement::read))
+                                .map(Placement::spec);
+                LenientReader.read(event.object(), Placement::read)
+                        .filter(other -> !before.equals(Optional.of(other.spec())))
+                        .ifPresent(decisions::add);
+            }
+        }
+        return decisions;
     }
 
     /**

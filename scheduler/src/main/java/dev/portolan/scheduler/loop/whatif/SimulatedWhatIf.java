@@ -102,7 +102,9 @@ public final class SimulatedWhatIf implements WhatIf {
     private static SortedMap<WorkloadRef, Placement> placements(StoreState state) {
         TreeMap<WorkloadRef, Placement> placements = new TreeMap<>();
         for (StoredObject object : state.list(ResourceType.PLACEMENTS, Namespace.NONE)) {
-            LenientReader.read(object, Placement::read).ifPresent(placement -> placements.put(placement.workload(), placement));}
+            LenientReader.read(object, Placement::read)
+                    .ifPresent(placement -> placements.put(placement.workload(), placement));
+        }
         return placements;
     }
 
@@ -195,18 +197,30 @@ public final class SimulatedWhatIf implements WhatIf {
                                         .set("conditions", Json.array(conditions))));
         for (StoredObject object :
                 state.list(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE)) {
-            LenientReader.read(object, ProtectedApplication::read).map(ProtectedApplication::status).filter(status -> status.primary().equals(Optional.of(cluster))).flatMap(status -> freshestCopy(status, cluster, state)).ifPresent(target -> writes.add(promote(object, target)));
-}
-return writes;
-}
+            LenientReader.read(object, ProtectedApplication::read)
+                    .map(ProtectedApplication::status)
+                    .filter(status -> status.primary().equals(Optional.of(cluster)))
+                    .flatMap(status -> freshestCopy(status, cluster, state))
+                    .ifPresent(target -> writes.add(promote(object, target)));
+        }
+        return writes;
+    }
 
-private static Optional<ClusterName> freshestCopy(ProtectedApplication.Status status, ClusterName lost, StoreState state) {
-return status.replicas().stream().filter(replica -> !replica.member().equals(lost) && isReady(replica.member(), state)).min(Comparator.comparing(replica -> replica.lagSeconds().orElse(Long.MAX_VALUE))).map(replica -> replica.member());
-}
+    private static Optional<ClusterName> freshestCopy(
+            ProtectedApplication.Status status, ClusterName lost, StoreState state) {
+        return status.replicas().stream()
+                .filter(replica ->
+                        !replica.member().equals(lost) && isReady(replica.member(), state))
+                .min(Comparator.comparing(replica -> replica.lagSeconds().orElse(Long.MAX_VALUE)))
+                .map(replica -> replica.member());
+    }
 
-private static Write promote(StoredObject application, ClusterName primary) { return edit(application, root -> root.withObject("/status").put("primary", primary.value())); }
+    private static Write promote(StoredObject application, ClusterName primary) {
+        return edit(
+                application, root -> root.withObject("/status").put("primary", primary.value()));
+    }
 
-/**
+    /**
      * Reads the simulated state, so a cluster that an earlier hypothesis declared lost is not
      * ready.
      */

@@ -28,9 +28,12 @@ class PreemptionUnitsTest {
         assertThat(sizes(deleting, 3)).isEmpty();
     }
 
-    @Test void stopsAtTheLimitOfUnits() { assertThat(sizes(template("apps/v1", "Deployment"), 4)).hasSize(3); }
+    @Test
+    void stopsAtTheLimitOfUnits() {
+        assertThat(sizes(template("apps/v1", "Deployment"), 4)).hasSize(3);
+    }
 
-private static Document template(String apiVersion, String kind) {
+    private static Document template(String apiVersion, String kind) {
         return Document.empty()
                 .edit(root -> {
                     root.put("apiVersion", apiVersion).put("kind", kind);

@@ -1,7 +1,5 @@
 package dev.portolan.scheduler.loop.view;
 
-import org.junit.jupiter.api.Test;
-
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.scheduler.loop.SchedulingManifests.deployment;
@@ -33,6 +31,7 @@ import dev.portolan.scheduler.loop.cache.ClusterCache;
 import dev.portolan.scheduler.loop.cache.InFlightPlacements;
 import dev.portolan.scheduler.loop.cache.WorkloadCache;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -87,24 +86,35 @@ final class SchedulingViewTest {
                                         new SchedulingView(
                                                 cache, workloads, inFlight, new ChangeTracker()),
                                         workload));
-                assertThat(incremental.fleetView()).as("services that are no longer used leave no entries").isEqualTo(new SchedulingView(cache, workloads, inFlight, new ChangeTracker()).fleetView());
-distinctInputs.add(captured);
+                assertThat(incremental.fleetView())
+                        .as("services that are no longer used leave no entries")
+                        .isEqualTo(
+                                new SchedulingView(cache, workloads, inFlight, new ChangeTracker())
+                                        .fleetView());
+                distinctInputs.add(captured);
             }
         }
         assertThat(distinctInputs).hasSizeGreaterThan(CHANGE_COUNT / 5);
     }
 
-    @Test void aTenantsQuotaOrAffinityChangeDoesNotRebuildTheView() {
-store(ResourceType.PLACEMENT_POLICIES, SHOP, aPolicy("together").withAffinity("bank", "cluster").document());
-var index = incremental.affinityIndex();
+    @Test
+    void aTenantsQuotaOrAffinityChangeDoesNotRebuildTheView() {
+        store(
+                ResourceType.PLACEMENT_POLICIES,
+                SHOP,
+                aPolicy("together").withAffinity("bank", "cluster").document());
+        var index = incremental.affinityIndex();
 
-store(ResourceType.PLACEMENT_POLICIES, SHOP, aPolicy("together").withAffinity("zoo", "cluster").document());
-store(ResourceType.PLACEMENT_QUOTAS, SHOP, quota(new Random(1)));
+        store(
+                ResourceType.PLACEMENT_POLICIES,
+                SHOP,
+                aPolicy("together").withAffinity("zoo", "cluster").document());
+        store(ResourceType.PLACEMENT_QUOTAS, SHOP, quota(new Random(1)));
 
-assertThat(incremental.affinityIndex()).isSameAs(index);
-}
+        assertThat(incremental.affinityIndex()).isSameAs(index);
+    }
 
-private void applyRandomChange(Random random) {
+    private void applyRandomChange(Random random) {
         String name = pick(random, NAMES);
         ResourceKey placement = placement(name, random).key();
         switch (random.nextInt(13)) {
@@ -123,7 +133,7 @@ private void applyRandomChange(Random random) {
             case 9 -> workloads.forget(placement);
             case 10 -> store(ResourceType.SERVICES, SHOP, service(name));
             case 11 -> remove(new ResourceKey(ResourceType.PLACEMENT_QUOTAS, SHOP, "team"));
-default -> {
+            default -> {
                 if (random.nextInt(10) == 0) {
                     inFlight.clear();
                 } else if (random.nextBoolean()) {

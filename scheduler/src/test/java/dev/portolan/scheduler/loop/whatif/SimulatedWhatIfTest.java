@@ -74,13 +74,17 @@ final class SimulatedWhatIfTest {
         assertThat(harness.replicasByCluster("web-deployment")).containsEntry("fra", 3);
     }
 
-    @Test void ignoresAMalformedProtectedApplication() {
-harness.apply(protectedApplication("orders", "fra", "fra").edit(root -> root.put("spec", 1)));
+    @Test
+    void ignoresAMalformedProtectedApplication() {
+        harness.apply(
+                protectedApplication("orders", "fra", "fra").edit(root -> root.put("spec", 1)));
 
-assertThat(changesFor(new ClusterLost(FRA))).containsExactly("deployment/web [fra] [lon] 0");
-}
+        assertThat(changesFor(new ClusterLost(FRA)))
+                .containsExactly("deployment/web [fra] [lon] 0");
+    }
 
-@Test void predictsUnplacedReplicas() {
+    @Test
+    void predictsUnplacedReplicas() {
         assertThat(changesFor(new ClusterLost(FRA), new WorkloadScaled(WEB, 6)))
                 .containsExactly("deployment/web [fra] [] 6");
     }
