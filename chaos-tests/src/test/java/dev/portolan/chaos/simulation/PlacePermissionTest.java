@@ -149,7 +149,7 @@ final class PlacePermissionTest {
                             .edit(root -> root.withObject("/metadata").put("namespace", "bank")));
             harness.settle();
             assertThat(harness.placement("web").toString())
-                    .contains("for a workload of another namespace")
+                    .contains("by a workload of another namespace")
                     .doesNotContain("merger", "bank");
         });
     }

@@ -34,7 +34,7 @@ final class PreemptionTest {
             assertThat(harness.placement("batch").status().unplaced()).isEqualTo(2);
             assertThat(harness.placement("batch").status().history())
                     .extracting(Placement.Decision::reason)
-                    .anyMatch(reason -> reason.startsWith("2 leave fra for deployment/bank"));
+                    .anyMatch(reason -> reason.startsWith("2 preempted on fra by deployment/bank"));
             assertThat(harness.placement("bank").status().nominated()).isEmpty();
 
             harness.join("lon", 4);

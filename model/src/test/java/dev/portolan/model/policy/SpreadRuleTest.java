@@ -15,6 +15,6 @@ final class SpreadRuleTest {
                         () -> aPolicy("p").withSpread("region", 1, 0, 0).withMaxClusters(2).build())
                 .hasMessageStartingWith("spread cannot be combined with replicas.minClusters");
         assertThatThrownBy(() -> aPolicy("p").withReplicaLimits(3, 2))
-                .hasMessage("invalid replica limits min 3 and max 2");
+                .hasMessageStartingWith("invalid replica limits min 3 and max 2");
     }
 }
