@@ -200,7 +200,7 @@ public final class ControlNode implements AutoCloseable {
         try {
             LogIndex index = log.whenReplayed().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             Revision revision = localState.state().revision();
-            LOG.info("node={} recalled={} revision={}", options.nodeId(), index.value(), revision);
+            LOG.info("node={} replayed={} revision={}", options.nodeId(), index.value(), revision);
             return revision.isAfter(Revision.ZERO);
         } catch (ExecutionException | TimeoutException e) {
             throw new StoreException(
@@ -295,7 +295,7 @@ public final class ControlNode implements AutoCloseable {
     public void transferLeadership() {
         if (leadership.leaderTerm().isPresent()) {
             LOG.info(
-                    "node={} retired={}",
+                    "node={} leadership_transfer={}",
                     options.nodeId(),
                     cluster.transferLeadership(Optional.empty()));
         }

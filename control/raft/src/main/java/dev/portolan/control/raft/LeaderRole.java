@@ -131,7 +131,7 @@ final class LeaderRole {
     }
 
     /** Marks a follower as active when it reports that a large message is still arriving. */
-    void onResponse(NodeName from, long diskId, long now) {
+    void onReceiveInProgress(NodeName from, long diskId, long now) {
         FollowerProgress follower = followers.get(from);
         if (follower != null && follower.member.matchesDisk(diskId)) {
             follower.lastContactAt = now;

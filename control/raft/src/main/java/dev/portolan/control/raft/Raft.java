@@ -69,7 +69,7 @@ public final class Raft {
                     election.handleVoteResponse(from, vote, now);
             case RaftMessage.AppendEntries request -> {
                 if (acceptLeaderOrReject(from, request.term(), request.sequence(), now)) {
-                    RaftMessage.AppendEntriesResponse response = log.handle(request);
+                    RaftMessage.AppendEntriesResponse response = log.handleAppendEntries(request);
                     if (response.success()) {
                         outbox.sendAfterSync(from, response);
                     } else {
@@ -79,7 +79,7 @@ public final class Raft {
             }
             case RaftMessage.InstallSnapshot request -> {
                 if (acceptLeaderOrReject(from, request.term(), request.sequence(), now)) {
-                    log.handle(request).ifPresent(response -> outbox.sendAfterSync(from, response));
+                    log.handleInstallSnapshot(request).ifPresent(response -> outbox.sendAfterSync(from, response));
                 }
             }
             case RaftMessage.AppendEntriesResponse response -> {
@@ -93,7 +93,7 @@ public final class Raft {
             case RaftMessage.ReceiveInProgress receiveInProgress -> {
                 LeaderRole leaderRole = election.leaderRole();
                 if (leaderRole != null && receiveInProgress.term() == term()) {
-                    leaderRole.onResponse(from, receiveInProgress.diskId(), now);
+                    leaderRole.onReceiveInProgress(from, receiveInProgress.diskId(), now);
                 }
             }
             case RaftMessage.TimeoutNow timeoutNow -> {

@@ -101,7 +101,7 @@ final class RaftLog {
      *
      * @return the response; a successful one may be sent only after the log is synced
      */
-    RaftMessage.AppendEntriesResponse handle(RaftMessage.AppendEntries request) {
+    RaftMessage.AppendEntriesResponse handleAppendEntries(RaftMessage.AppendEntries request) {
         LogPosition prevLog = request.prevLog();
         if (pendingSnapshot != null) {
             // Reject without rewinding the leader, so that it pauses until the snapshot is
@@ -181,7 +181,7 @@ final class RaftLog {
      * @return a response to send after the next sync if the log already covers the snapshot, or
      *     empty if it must be installed first
      */
-    Optional<RaftMessage.AppendEntriesResponse> handle(RaftMessage.InstallSnapshot request) {
+    Optional<RaftMessage.AppendEntriesResponse> handleInstallSnapshot(RaftMessage.InstallSnapshot request) {
         LogPosition last = request.snapshot().lastIncluded();
         if (last.index() <= commitIndex || contains(last)) {
             commitTo(last.index());

@@ -91,7 +91,7 @@ public final class FeatureLevelReporter implements AutoCloseable {
                     Thread.sleep(RETRY_DELAY);
                 }
             }
-            LOG.info("node={} level={} in_force={}", self, supportedLevel, state.get().level());
+            LOG.info("node={} level={} active_level={}", self, supportedLevel, state.get().level());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

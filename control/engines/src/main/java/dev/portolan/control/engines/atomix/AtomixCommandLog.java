@@ -107,7 +107,7 @@ public final class AtomixCommandLog implements DurableLog {
                                     journal.lastIndex(),
                                     "the journal ends at entry " + journal.lastIndex(),
                                     fatalHandler));
-            Thread.ofVirtual().name("confirmed-record").start(durableIndex::syncPeriodically);
+            Thread.ofVirtual().name("durable-index").start(durableIndex::syncPeriodically);
             PeerTransport transport = resources.add(createTransport(options));
             state.setPeers(new RemoteStateMachines(transport, options.self()));
             RemoteStateMachines.serve(transport, state);

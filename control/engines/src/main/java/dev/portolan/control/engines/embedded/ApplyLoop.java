@@ -56,7 +56,7 @@ final class ApplyLoop implements AutoCloseable {
     private long restoredIndex;
 
     /** The last index included in the latest snapshot. */
-    private long snapshot;
+    private long snapshotIndex;
 
     private boolean isWritingSnapshot;
     private long bytesSinceSnapshot;
@@ -195,7 +195,7 @@ final class ApplyLoop implements AutoCloseable {
 
     private void restore(RaftSnapshot snapshot) {
         lastApplied = snapshot.lastIncluded();
-        this.snapshot = lastApplied.index();
+        snapshotIndex = lastApplied.index();
         membership = snapshot.membership();
         restoredIndex =
                 stateMachine.restore(new LogIndex(lastApplied.index()), snapshot.data()).value();
@@ -204,11 +204,10 @@ final class ApplyLoop implements AutoCloseable {
     }
 
     private void takeSnapshot() {
-        if (isWritingSnapshot || lastApplied.index() == snapshot) {
+        if (isWritingSnapshot || lastApplied.index() == snapshotIndex) {
             return;
         }
-        isWritingSnapshot = true;
-        snapshot = lastApplied.index();
+        isWritingSnapshot = true; snapshotIndex = lastApplied.index();
         bytesSinceSnapshot = 0;
         bytesSinceWriteBegan = 0;
         onSnapshot.accept(

@@ -61,7 +61,7 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
     private static final MessageKind RAFT =
             new MessageKind(70, "raft", RaftMessageCodec.MAX_MESSAGE_BYTES, 0);
 
-    private static final MessageKind ADMIN = new MessageKind(71, "steer", 4 * 1024, 16 * 1024);
+    private static final MessageKind ADMIN = new MessageKind(71, "admin", 4 * 1024, 16 * 1024);
 
     /**
      * The timeout for local requests to the Raft loop, which responds immediately unless the disk
@@ -145,7 +145,7 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
                         loop::isClosed);
         RemoteLeader.serve(transport, localLeader, timeout);
         RemoteStateMachines.serve(transport, stateMachine);
-        Executor threads = task -> Thread.ofVirtual().name("steering").start(task);
+        Executor threads = task -> Thread.ofVirtual().name("raft-admin").start(task);
         transport.handle(
                 ADMIN,
                 request -> adminHandler.thenApplyAsync(handler -> handler.apply(request), threads));

@@ -364,7 +364,7 @@ final class RaftLoop implements AutoCloseable {
         }
         lastWarningAt = now;
         LOG.warn(
-                "node={} leader=none silent={} cause=\"{}\"",
+                "node={} leader=none unresponsive={} cause=\"{}\"",
                 self,
                 raft.unresponsiveVoters(),
                 raft.membershipIndex() == 0

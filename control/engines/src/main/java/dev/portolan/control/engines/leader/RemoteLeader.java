@@ -25,7 +25,7 @@ public final class RemoteLeader implements LeaderEndpoint {
     private static final MessageKind READ_INDEX =
             new MessageKind(65, "read index", 0, RESPONSE_BYTES);
     private static final WireCodec<Response> RESPONSE_CODEC =
-            new WireCodec<>("leader's answer", Response::write, Response::read);
+            new WireCodec<>("leader's response", Response::write, Response::read);
 
     private final PeerTransport transport;
     private final Supplier<@Nullable NodeName> leader;

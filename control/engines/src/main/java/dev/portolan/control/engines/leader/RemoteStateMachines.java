@@ -35,7 +35,7 @@ public final class RemoteStateMachines implements StateMachinePeers {
      * read from disk.
      */
     public static void serve(PeerTransport transport, StateMachine stateMachine) {
-        Executor threads = task -> Thread.ofVirtual().name("state-answers").start(task);
+        Executor threads = task -> Thread.ofVirtual().name("state-query").start(task);
         transport.handle(
                 QUERY,
                 request ->

@@ -33,7 +33,7 @@ final class TimeoutSweeper {
     /** Starts the thread, which exits once {@code closed} is true and no waiters remain. */
     TimeoutSweeper(BooleanSupplier closed) {
         this.closed = closed;
-        Thread.ofPlatform().daemon().name("expiry").start(this::run);
+        Thread.ofPlatform().daemon().name("timeout-sweeper").start(this::run);
     }
 
     /**

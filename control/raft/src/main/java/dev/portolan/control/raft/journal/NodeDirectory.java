@@ -115,7 +115,7 @@ public final class NodeDirectory implements AutoCloseable {
                     "%s has term %d in its ballot file but term %d in its journal"
                             .formatted(path, hardState.currentTerm(), journal.last().term()));
         }
-        Thread.ofVirtual().name("confirmed-record").start(journal.durableIndex()::syncPeriodically);
+        Thread.ofVirtual().name("durable-index").start(journal.durableIndex()::syncPeriodically);
         return new NodeDirectory(resources, identity, hardState, journal);
     }
 

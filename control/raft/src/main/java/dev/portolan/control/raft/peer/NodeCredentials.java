@@ -30,7 +30,7 @@ public record NodeCredentials(
     /**
      * Reads PEM texts (RFC 7468).
      *
-     * @param key not encrypted
+     * @param key an unencrypted private key
      * @throws IllegalArgumentException saying which text is wrong
      */
     public static NodeCredentials parse(String chain, String key, String authorities) {
@@ -43,7 +43,7 @@ public record NodeCredentials(
     /**
      * Returns a source that rereads the PEM files (RFC 7468) on every call.
      *
-     * @param key not encrypted
+     * @param key an unencrypted private key
      */
     public static CredentialSource fromFiles(Path chain, Path key, Path authorities) {
         return () -> {

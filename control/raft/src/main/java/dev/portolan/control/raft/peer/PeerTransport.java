@@ -306,7 +306,7 @@ public final class PeerTransport implements AutoCloseable {
             try {
                 Socket socket = local.listener().accept();
                 if (handshakePermits.tryAcquire(socket, socket.getInetAddress())) {
-                    Thread.ofVirtual().name("peers-greet").start(() -> authenticate(socket, local));
+                    Thread.ofVirtual().name("peer-handshake").start(() -> authenticate(socket, local));
                 } else {
                     socket.close();
                 }
@@ -373,7 +373,7 @@ public final class PeerTransport implements AutoCloseable {
             long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
             byte[] discarded = new byte[FrameHeader.BYTES];
             while (System.nanoTime() < deadline && socket.getInputStream().read(discarded) >= 0) {
-                LOG.trace("peers=unheard");
+                LOG.trace("peers=draining");
             }
         } catch (IOException e) {
             LOG.debug("peers=closing", e);

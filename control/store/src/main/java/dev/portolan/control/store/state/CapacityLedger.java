@@ -46,7 +46,7 @@ record CapacityLedger(
                     PersistentSortedMap.empty(),
                     QuotaLedger.EMPTY);
 
-    /** Amounts beyond this (a pebibyte) are clamped, so that 8,191 of them fit a long. */
+    /** Amounts are clamped to one pebibyte, so that the sum of 8,191 fits in a long. */
     private static final long MAX_AMOUNT = 1L << 50;
 
     /**

@@ -1,5 +1,7 @@
 package dev.portolan.control.store.state;
 
+import dev.portolan.model.resource.Document;
+
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.WatchEvent;
 
@@ -10,11 +12,11 @@ import java.util.List;
  * The recent changes that serve watches and reads at past revisions, bounded by {@link
  * RetentionLimits#historyChanges} and {@link RetentionLimits#historyBytes}. Immutable.
  *
- * @param changes the changes, keyed by revision
- * @param compactedRevision the revision after which all changes are retained
- * @param bytes the approximate size of the changed objects
- * @param memoryBytes the same by {@code Document.memoryBytes}
- * @param retainedBytes as {@code memoryBytes}, with the larger of each change's two versions
+ * @param changes the changes by revision
+ * @param compactedRevision the revision after which the history is complete
+ * @param bytes the total {@code Document.weight} of the changed objects
+ * @param memoryBytes their total {@code Document.memoryBytes}
+ * @param retainedBytes like {@code memoryBytes}, but counts the larger of each change's two versions
  */
 record WatchHistory(
         SequenceWindow<Change> changes,
@@ -83,20 +85,20 @@ record WatchHistory(
     private WatchHistory trimTo(
             RetentionLimits limits, long maxMemoryBytes, long maxRetainedBytes) {
         long retainedLeft = retainedBytes;
-        long retainedMemoryBytes = memoryBytes;
+        long memoryLeft = memoryBytes;
         SequenceWindow<Change> retained = changes;
         long compactedUpTo = compactedRevision.value();
-        long retainedBytes = bytes;
+        long bytesLeft = bytes;
         while (retained.size() > limits.historyChanges()
-                || ((retainedBytes > limits.historyBytes()
-                                || retainedMemoryBytes > maxMemoryBytes
+                || ((bytesLeft > limits.historyBytes()
+                                || memoryLeft > maxMemoryBytes
                                 || retainedLeft > maxRetainedBytes)
                         && retained.size() > 1)) {
             Change oldest = retained.first().orElseThrow();
             retained = retained.dropUpTo(oldest.revision());
             compactedUpTo = oldest.revision();
-            retainedBytes -= oldest.weight();
-            retainedMemoryBytes -= oldest.memoryBytes();
+            bytesLeft -= oldest.weight();
+            memoryLeft -= oldest.memoryBytes();
             retainedLeft -= oldest.retainedBytes();
         }
         return retained.size() == changes.size()
@@ -104,8 +106,8 @@ record WatchHistory(
                 : new WatchHistory(
                         retained,
                         new Revision(compactedUpTo),
-                        retainedBytes,
-                        retainedMemoryBytes,
+                        bytesLeft,
+                        memoryLeft,
                         retainedLeft);
     }
 
