@@ -168,16 +168,6 @@ public final class Raft {
         }
     }
 
-    /**
-     * Advances the commit index to an entry that a leader has reported as committed, if this log
-     * contains it.
-     */
-    public void commitTo(LogPosition entry) {
-        if (entry.index() > log.commitIndex() && log.contains(entry)) {
-            log.commitTo(entry.index());
-        }
-    }
-
     /** Reports that the state machine has been restored from {@link #pendingSnapshot}. */
     public void onSnapshotInstalled(long now) {
         log.onSnapshotInstalled()

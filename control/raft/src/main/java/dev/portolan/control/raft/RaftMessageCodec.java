@@ -77,10 +77,7 @@ public final class RaftMessageCodec {
                 out.writeByte(INSTALL_SNAPSHOT);
                 out.writeLong(install.term());
                 out.writeLong(install.sequence());
-                writePosition(out, install.snapshot().lastIncluded());
-                out.writeBytes(RaftMembership.CODEC.encode(install.snapshot().membership()));
-                out.writeBytes(install.snapshot().data());
-            }
+                writeSnapshot(out, install.snapshot());}
             case RaftMessage.TimeoutNow timeoutNow -> {
                 out.writeByte(TIMEOUT_NOW);
                 out.writeLong(timeoutNow.term());
@@ -121,10 +118,7 @@ public final class RaftMessageCodec {
                     new RaftMessage.InstallSnapshot(
                             term,
                             in.readNonNegativeLong(),
-                            new RaftSnapshot(
-                                    readPosition(in),
-                                    RaftMembership.CODEC.decode(in.readBytes()),
-                                    in.readBytes()));
+                            readSnapshot(in));
             case TIMEOUT_NOW -> new RaftMessage.TimeoutNow(term);
             case EXCLUDED ->
                     new RaftMessage.Excluded(
@@ -147,7 +141,14 @@ public final class RaftMessageCodec {
         return new RaftMessage.AppendEntries(term, sequence, prevLog, entries, leaderCommit);
     }
 
-    private static void writePosition(WireWriter out, LogPosition position) {
+    /** Encodes a snapshot. InstallSnapshot and the journal's snapshot files share this format. */
+public static void writeSnapshot(WireWriter out, RaftSnapshot snapshot) {
+writePosition(out, snapshot.lastIncluded());out.writeBytes(RaftMembership.CODEC.encode(snapshot.membership()));out.writeBytes(snapshot.data());}
+
+/** Decodes the format of {@link #writeSnapshot}. */
+public static RaftSnapshot readSnapshot(WireReader in) {return new RaftSnapshot(readPosition(in), RaftMembership.CODEC.decode(in.readBytes()), in.readBytes());}
+
+private static void writePosition(WireWriter out, LogPosition position) {
         out.writeLong(position.index());
         out.writeLong(position.term());
     }

@@ -218,7 +218,7 @@ class RaftFollowerTest {
         byte[] membership = RaftMembership.CODEC.encode(voters(A, B, C));
         LogEntry first = new LogEntry(new LogPosition(1, 1), LogEntry.Kind.CONF_CHANGE, membership);
         appendEntries(A, 1, LogPosition.START, first, entry(2, 1));
-        raft.commitTo(new LogPosition(2, 1));
+        raft.step(A, new RaftMessage.AppendEntries(1, 2, new LogPosition(2, 1), List.of(), 2), 0);
         raft.tick(0);
     }
 

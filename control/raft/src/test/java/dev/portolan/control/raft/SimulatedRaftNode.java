@@ -208,9 +208,6 @@ final class SimulatedRaftNode {
         enqueue(running -> requests.read(readId, running, clock()));
     }
 
-    void commitTo(LogPosition entry) {
-        enqueue(running -> running.commitTo(entry));
-    }
 
     void changeMembership(UnaryOperator<RaftMembership> change) {
         enqueue(running -> running.proposeMembership(change.apply(membership()), clock()));

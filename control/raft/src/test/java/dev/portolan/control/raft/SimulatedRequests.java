@@ -48,9 +48,7 @@ final class SimulatedRequests {
     }
 
     /**
-     * Completes the confirmed reads, and passes each read index to all nodes, as follower reads
-     * could.
-     */
+     * Completes the confirmed reads.*/
     void completeReads(Raft raft, long term) {
         reads.removeIf(read -> {
             boolean isConfirmed =
@@ -60,7 +58,7 @@ final class SimulatedRequests {
                 LogPosition committed = read.readState.commitPosition();
                 cluster.checker()
                         .observe(new RaftTraceEvent.ReadCompleted(read.readId, committed.index()));
-                cluster.nodes().forEach(node -> node.commitTo(committed));
+                
             }
             return isConfirmed || read.readState.term() != term;
         });

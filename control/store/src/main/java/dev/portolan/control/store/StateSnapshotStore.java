@@ -38,32 +38,4 @@ public interface StateSnapshotStore extends AutoCloseable {
     @Override
     void close();
 
-    /** Returns a store that encodes the whole state into the Raft snapshot. */
-    static StateSnapshotStore inline() {
-        return new StateSnapshotStore() {
-            @Override
-            public byte[] take(LogIndex index, FederationState state) {
-                return SnapshotCodec.encode(state);
-            }
-
-            @Override
-            public void awaitDurable() {}
-
-            @Override
-            public LoadedSnapshot restore(LogIndex index, byte[] snapshotData) {
-                return new LoadedSnapshot(index, SnapshotCodec.decode(snapshotData));
-            }
-
-            @Override
-            public void setPeers(StateMachinePeers peers) {}
-
-            @Override
-            public byte[] handlePeerRequest(byte[] request) {
-                throw new UnsupportedOperationException("inline snapshots have no files to serve");
-            }
-
-            @Override
-            public void close() {}
-        };
     }
-}

@@ -31,7 +31,7 @@ import java.util.List;
 class CommandProposerTest {
     private final LocalState localState = new LocalState(FederationState.empty());
     private final StateMachineReplica replica =
-            new StateMachineReplica(localState, StateSnapshotStore.inline());
+            new StateMachineReplica(localState, new InlineSnapshotStore());
     private final FlakyLog log = new FlakyLog();
 
     @Test

@@ -61,7 +61,7 @@ class ControlSimulationTest {
         for (int i = 0; i < NODES; i++) {
             LocalState localState = new LocalState(FederationState.empty());
             localStates.add(localState);
-            replicas.add(new StateMachineReplica(localState, StateSnapshotStore.inline()));
+            replicas.add(new StateMachineReplica(localState, new InlineSnapshotStore()));
         }
         logs = MemoryCommandLog.createGroup(replicas);
     }

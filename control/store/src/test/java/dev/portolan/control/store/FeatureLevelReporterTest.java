@@ -116,7 +116,7 @@ class FeatureLevelReporterTest {
         private final String name;
         private final StateMachineReplica replica =
                 new StateMachineReplica(
-                        new LocalState(FederationState.empty()), StateSnapshotStore.inline());
+                        new LocalState(FederationState.empty()), new InlineSnapshotStore());
         private FeatureLevel version;
         private MemoryCommandLog log;
         private CommandProposer proposer;

@@ -131,10 +131,6 @@ final class AtomixServer {
         return fsync;
     }
 
-    /** Returns a handler that ignores errors once this server is closed. */
-    FatalHandler fatalHandler() {
-        return fatalHandler;
-    }
 
     boolean isClosed() {
         return closed;

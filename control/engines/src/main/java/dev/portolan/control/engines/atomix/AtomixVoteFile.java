@@ -1,5 +1,7 @@
 package dev.portolan.control.engines.atomix;
 
+import dev.portolan.control.raft.disk.LocalDisk;
+
 import dev.portolan.control.raft.disk.DataDirectories;
 
 import java.io.IOException;
@@ -84,26 +86,7 @@ final class AtomixVoteFile {
                         .flip();
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + content.remaining());
         bytes.putLong(checksum(content.duplicate())).put(content).flip();
-        Path tempFile = file.resolveSibling(file.getFileName() + ".new");
-        try {
-            try (FileChannel channel =
-                    FileChannel.open(
-                            tempFile,
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.TRUNCATE_EXISTING,
-                            StandardOpenOption.WRITE)) {
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
-                }
-                channel.force(true);
-            }
-            Files.move(
-                    tempFile,
-                    file,
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
-            DataDirectories.sync(file.toAbsolutePath().getParent());
-        } catch (IOException e) {
+        try { LocalDisk.at(file.resolveSibling("")).writeAtomically(file.getFileName().toString(), bytes);} catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }

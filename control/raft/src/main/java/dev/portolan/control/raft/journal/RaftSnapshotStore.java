@@ -3,6 +3,8 @@ package dev.portolan.control.raft.journal;
 import dev.portolan.control.raft.LogPosition;
 import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftSnapshot;
+import dev.portolan.control.raft.RaftMessageCodec;
+
 import dev.portolan.control.raft.disk.Disk;
 import dev.portolan.control.raft.wire.WireCodec;
 import dev.portolan.control.raft.wire.WireReader;
@@ -27,7 +29,7 @@ final class RaftSnapshotStore {
     private static final int FORMAT = 1;
     private static final int RETAINED_SNAPSHOTS = 2;
     private static final WireCodec<RaftSnapshot> CODEC =
-            new WireCodec<>("snapshot", RaftSnapshotStore::write, RaftSnapshotStore::read);
+            new WireCodec<>("snapshot", RaftMessageCodec::writeSnapshot, RaftMessageCodec::readSnapshot);
 
     private final Disk disk;
 
@@ -74,15 +76,4 @@ final class RaftSnapshotStore {
                 .toList();
     }
 
-    private static void write(WireWriter out, RaftSnapshot snapshot) {
-        out.writeLong(snapshot.lastIncluded().index());
-        out.writeLong(snapshot.lastIncluded().term());
-        out.writeBytes(RaftMembership.CODEC.encode(snapshot.membership()));
-        out.writeBytes(snapshot.data());
     }
-
-    private static RaftSnapshot read(WireReader in) {
-        LogPosition last = new LogPosition(in.readNonNegativeLong(), in.readNonNegativeLong());
-        return new RaftSnapshot(last, RaftMembership.CODEC.decode(in.readBytes()), in.readBytes());
-    }
-}

@@ -1,5 +1,8 @@
 package dev.portolan.control.store.snapshot;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+
 import dev.portolan.control.store.log.LogIndex;
 
 import org.slf4j.Logger;
@@ -37,7 +40,7 @@ public final class SnapshotFetcher {
         files.write(
                 manifest.index(),
                 target -> {
-                    SnapshotDigest digest = new SnapshotDigest();
+                    Hasher digest = Hashing.sha256().newHasher();
                     for (int number = 0; number < manifest.chunks(); number++) {
                         byte[] chunk = source.readChunk(manifest.index(), number);
                         if (chunk.length != manifest.chunkLength(number)) {
@@ -51,10 +54,10 @@ public final class SnapshotFetcher {
                                             + " bytes, expected "
                                             + manifest.chunkLength(number));
                         }
-                        digest.update(chunk);
+                        digest.putBytes(chunk);
                         target.write(chunk);
                     }
-                    if (!digest.finishHex().equals(manifest.digest())) {
+                    if (!digest.hash().toString().equals(manifest.digest())) {
                         throw new SnapshotException(
                                 "the fetched snapshot at index "
                                         + manifest.index().value()

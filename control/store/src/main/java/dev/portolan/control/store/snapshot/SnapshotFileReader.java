@@ -1,5 +1,8 @@
 package dev.portolan.control.store.snapshot;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+
 import dev.portolan.control.raft.disk.DiskFile;
 
 import java.io.EOFException;
@@ -117,7 +120,7 @@ final class SnapshotFileReader implements AutoCloseable {
     }
 
     private final class VerifyingStream extends InputStream {
-        private final SnapshotDigest digest = new SnapshotDigest();
+        private final Hasher digest = Hashing.sha256().newHasher();
         private ByteBuffer chunk = ByteBuffer.allocate(0);
         private int nextChunk;
         private boolean digestChecked;
@@ -145,12 +148,12 @@ final class SnapshotFileReader implements AutoCloseable {
             if (!chunk.hasRemaining() && nextChunk < manifest.chunks()) {
                 byte[] content = readChunk(nextChunk);
                 nextChunk++;
-                digest.update(content);
+                digest.putBytes(content);
                 chunk = ByteBuffer.wrap(content);
             }
             if (!chunk.hasRemaining() && !digestChecked) {
                 digestChecked = true;
-                if (!digest.finishHex().equals(manifest.digest())) {
+                if (!digest.hash().toString().equals(manifest.digest())) {
                     throw errorContext.damaged("does not match its SHA-256 digest");
                 }
             }

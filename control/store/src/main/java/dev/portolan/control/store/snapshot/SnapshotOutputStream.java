@@ -1,5 +1,8 @@
 package dev.portolan.control.store.snapshot;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+
 import dev.portolan.control.store.log.LogIndex;
 
 import java.io.IOException;
@@ -20,7 +23,7 @@ final class SnapshotOutputStream extends OutputStream {
     private final Sink target;
     private final LogIndex index;
     private final ByteBuffer chunk;
-    private final SnapshotDigest digest = new SnapshotDigest();
+    private final Hasher digest = Hashing.sha256().newHasher();
     private int chunkCount;
     private long contentBytes;
 
@@ -56,14 +59,14 @@ final class SnapshotOutputStream extends OutputStream {
         }
         SnapshotManifest manifest =
                 new SnapshotManifest(
-                        index, chunk.capacity(), chunkCount, contentBytes, digest.finishHex());
+                        index, chunk.capacity(), chunkCount, contentBytes, digest.hash().toString());
         target.append(SnapshotFormat.trailer(manifest));
         return manifest;
     }
 
     private void flushChunk() throws IOException {
         chunk.flip();
-        digest.update(chunk.array(), 0, chunk.remaining());
+        digest.putBytes(chunk.array(), 0, chunk.remaining());
         contentBytes += chunk.remaining();
         target.append(SnapshotFormat.chunkHeader(chunkCount, chunk));
         target.append(chunk);

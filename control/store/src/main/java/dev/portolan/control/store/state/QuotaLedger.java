@@ -41,20 +41,7 @@ record QuotaLedger(
 
         NamespaceTotals with(
                 CapacityLedger.PlacementUsage before, CapacityLedger.PlacementUsage after) {
-            PersistentSortedMap<ClusterName, ResourceVector> totals = byCluster;
-            TreeSet<ClusterName> touched = new TreeSet<>(before.reserved().keySet());
-            touched.addAll(after.reserved().keySet());
-            for (ClusterName cluster : touched) {
-                ResourceVector sum =
-                        totals.get(cluster)
-                                .orElse(ResourceVector.ZERO)
-                                .replaceTerm(before.reservedOn(cluster), after.reservedOn(cluster));
-                totals =
-                        sum.equals(ResourceVector.ZERO)
-                                ? totals.remove(cluster)
-                                : totals.put(cluster, sum);
-            }
-            return new NamespaceTotals(
+            var totals = CapacityLedger.replaceShares(byCluster, before.reserved(), after.reserved());return new NamespaceTotals(
                     total.replaceTerm(before.totalReserved(), after.totalReserved()), totals);
         }
     }
