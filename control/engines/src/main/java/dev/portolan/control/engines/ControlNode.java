@@ -1,5 +1,15 @@
 package dev.portolan.control.engines;
 
+import java.util.concurrent.locks.LockSupport;
+
+import dev.portolan.control.store.StateMachineReplica;
+import dev.portolan.control.store.FeatureLevelReporter;
+import dev.portolan.control.store.ReplicatedCoordinator;
+import dev.portolan.control.store.FileSnapshotStore;
+import dev.portolan.control.store.ReplicatedStore;
+import dev.portolan.control.store.StoreEventSink;
+import dev.portolan.control.store.CommandProposer;
+
 import dev.portolan.control.engines.atomix.AtomixCommandLog;
 import dev.portolan.control.engines.atomix.AtomixOptions;
 import dev.portolan.control.engines.embedded.RaftAdmin;
@@ -337,8 +347,9 @@ public final class ControlNode implements AutoCloseable {
                 LOG.warn(
                         "node={} leading=false term={} cause=\"{}\"",
                         options.nodeId(),
-                        term.value(),
-                        e.getMessage());
+                        term.value(), e.getMessage());
+if (Thread.currentThread().isInterrupted()) {return;}
+LockSupport.parkNanos(options.heartbeat().toNanos());
             }
         }
     }

@@ -102,7 +102,7 @@ final class DynamicControlCluster implements ControlCluster {
         long deadlineNanos = System.nanoTime() + changeTimeout.toNanos();
         Optional<Outcome> lastRefusal = Optional.empty();
         boolean mayHaveApplied = false;
-        while (System.nanoTime() < deadlineNanos) {
+        while (System.nanoTime() - deadlineNanos < 0) {
             Optional<MembershipResponse> response =
                     log.status().role() == RaftStatus.Role.LEADER
                             ? Optional.of(handleAsLeader(change))
@@ -225,7 +225,7 @@ final class DynamicControlCluster implements ControlCluster {
         if (!log.transferLeadership(successor)) {
             return false;
         }
-        while (System.nanoTime() < deadlineNanos) {
+        while (System.nanoTime() - deadlineNanos < 0) {
             if (log.status().leader().equals(Optional.of(successor))) {
                 LOG.info("leader={} cause=\"leadership transferred\"", successor);
                 return true;

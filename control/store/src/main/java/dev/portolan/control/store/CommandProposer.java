@@ -190,7 +190,7 @@ public final class CommandProposer {
                 }
                 mayHaveCommitted |= e.reason() == Reason.AMBIGUOUS;
                 if (e.reason() != Reason.AMBIGUOUS
-                        || System.nanoTime() > deadlineNanos - RETRY_DELAY.toNanos()) {
+                        || deadlineNanos - System.nanoTime() < RETRY_DELAY.toNanos()) {
                     throw mayHaveCommitted && e.reason() != Reason.AMBIGUOUS
                             ? new StoreException(
                                     Reason.AMBIGUOUS, String.valueOf(e.getMessage()), e)

@@ -153,7 +153,7 @@ public final class FileSnapshotStore implements StateSnapshotStore {
     /** Tries each peer in turn until a download succeeds or the timeout expires. */
     private LogIndex fetch(LogIndex minIndex, SnapshotDirectory files) {
         long deadlineNanos = System.nanoTime() + fetchTimeout.toNanos();
-        while (System.nanoTime() < deadlineNanos) {
+        while (System.nanoTime() - deadlineNanos < 0) {
             for (NodeName node : peers.nodes()) {
                 Optional<LogIndex> fetched = fetch(minIndex, files, node);
                 if (fetched.isPresent()) {

@@ -23,6 +23,10 @@ import java.util.zip.CRC32;
 final class AtomixVoteFile {
     private static final int FORMAT = 1;
 
+/** The size of the checksum, format and term. */
+private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
+
+
     private final Path file;
     private long term;
     private String votedFor;
@@ -59,8 +63,7 @@ final class AtomixVoteFile {
     private void read() {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-            long checksum = bytes.getLong();
-            if (checksum != checksum(bytes.slice()) || bytes.getInt() != FORMAT) {
+            if (bytes.remaining() < HEADER_BYTES || bytes.getLong() != checksum(bytes.slice()) || bytes.getInt() != FORMAT) {
                 throw new IllegalStateException(
                         file
                                 + " is damaged or has an unsupported format; remove this node from"

@@ -12,6 +12,11 @@ import java.nio.file.Path;
 class AtomixVoteFileTest {
     @TempDir Path directory;
 
+@Test void refusesATruncatedFile() throws Exception {
+Path file = Files.write(directory.resolve("ballot"), new byte[8]);
+
+assertThatThrownBy(() -> new AtomixVoteFile(file)).hasMessageContaining("damaged");}
+
     @Test
     void grantsOneVotePerTerm() {
         AtomixVoteFile voteFile = new AtomixVoteFile(directory.resolve("ballot"));

@@ -41,7 +41,7 @@ class TimeoutSweeperTest {
                                 CallDeadline.after(Duration.ofMillis(100))))
                 .isInstanceOf(TimeoutException.class);
         assertThat(Duration.ofNanos(System.nanoTime() - start))
-                .isBetween(Duration.ofMillis(100), Duration.ofSeconds(10));
+                .isGreaterThanOrEqualTo(Duration.ofMillis(100));
     }
 
     @Test

@@ -1,5 +1,8 @@
 package dev.portolan.control.raft.disk;
 
+import java.util.Map;
+import java.util.HashMap;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -14,48 +17,33 @@ import java.nio.file.StandardOpenOption;
  * this process exits.
  */
 public final class DirectoryLock implements AutoCloseable {
-    private final FileChannel channel;
+    /** The locks of this process. On POSIX, closing any descriptor of a file releases the process's lock on it, so a second attempt must fail before it opens the file. Guarded by the class. */
+private static final Map<Path, DirectoryLock> HELD = new HashMap<>();
 
-    private DirectoryLock(FileChannel channel) {
-        this.channel = channel;
-    }
+private final Path file;
+private final FileChannel channel;
 
-    /**
+private DirectoryLock(Path file, FileChannel channel) {this.file = file; this.channel = channel;}
+
+/**
      * Locks the directory, creating it if necessary.
      *
      * @throws IllegalStateException if this or another process already holds the lock
      */
-    public static DirectoryLock acquire(Path directory) throws IOException {
-        DataDirectories.createOwnerOnly(directory);
-        FileChannel channel =
-                FileChannel.open(
-                        directory.resolve("in-use"),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE);
-        try {
-            if (tryLock(channel) == null) {
-                throw new IllegalStateException(
-                        directory
-                                + " is in use by another portoland; stop it or give this one"
-                                + " another --data-dir");
-            }
-            return new DirectoryLock(channel);
-        } catch (IOException | RuntimeException e) {
-            channel.close();
-            throw e;
-        }
-    }
+    public static synchronized DirectoryLock acquire(Path directory) throws IOException {
+DataDirectories.createOwnerOnly(directory);
+Path file = directory.toRealPath().resolve("in-use");
+if (HELD.containsKey(file)) {throw inUse(directory);}
+FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+try {
+if (channel.tryLock() == null) {throw inUse(directory);}
+} catch (IOException | RuntimeException e) {channel.close(); throw e;}
+var lock = new DirectoryLock(file, channel);
+HELD.put(file, lock);
+return lock;}
 
-    @Override
-    public void close() throws IOException {
-        channel.close();
-    }
+@Override public void close() throws IOException {synchronized (DirectoryLock.class) {HELD.remove(file, this); channel.close();}}
 
-    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock();
-        } catch (OverlappingFileLockException e) {
-            return null;
-        }
-    }
+private static IllegalStateException inUse(Path directory) {
+return new IllegalStateException(directory + " is in use by another portoland; stop it or give this one" + " another --data-dir");}
 }

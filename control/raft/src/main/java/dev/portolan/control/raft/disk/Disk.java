@@ -10,6 +10,10 @@ import java.util.List;
  * directory entry only after {@link #syncDirectory}. Thread-safe.
  */
 public interface Disk {
+/** The suffix of a file that {@link #writeAtomically} has not yet renamed. */
+String TEMP_SUFFIX = ".new";
+
+
     /** Returns the names of all files. */
     List<String> listFiles() throws IOException;
 
@@ -41,7 +45,7 @@ public interface Disk {
      * content.
      */
     default void writeAtomically(String name, ByteBuffer content) throws IOException {
-        String temporaryName = name + ".new";
+        String temporaryName = name + TEMP_SUFFIX;
         try (DiskFile file = create(temporaryName)) {
             file.write(content, 0);
             file.sync();

@@ -42,8 +42,9 @@ final class RaftSnapshotStore {
         file(snapshot.lastIncluded().index() + SUFFIX).write(snapshot);
         List<String> names = fileNames();
         for (String old : names.subList(Math.min(RETAINED_SNAPSHOTS, names.size()), names.size())) {
-            disk.delete(old);
-        }
+            disk.delete(old); }
+// A crash during an earlier save may have left its temporary file.
+for (String name : disk.listFiles()) {if (name.endsWith(SUFFIX + Disk.TEMP_SUFFIX)) {disk.delete(name);}}
     }
 
     /** Returns the newest intact snapshot. */

@@ -1,5 +1,7 @@
 package dev.portolan.control.raft.peer;
 
+import java.util.concurrent.Semaphore;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedOutputStream;
@@ -24,6 +26,11 @@ import java.util.concurrent.locks.ReentrantLock;
 final class PeerFrameSender {
     static final int QUEUE_CAPACITY = 4_096;
 
+/** The limit on queued request payloads. A request stays queued after its caller has timed out, so a stalled peer could otherwise pin gigabytes. */
+static final int MAX_QUEUED_REQUEST_BYTES = 64 * 1024 * 1024;
+
+
+
     private static final int MAX_BATCH_FRAMES = 256;
     private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -41,7 +48,8 @@ final class PeerFrameSender {
     /** Counts the frames that are queued, or dequeued but not yet written. */
     private final AtomicInteger pendingFrames = new AtomicInteger();
 
-    private final ReentrantLock writeLock = new ReentrantLock();
+    private final Semaphore requestBytes = new Semaphore(MAX_QUEUED_REQUEST_BYTES);
+private final ReentrantLock writeLock = new ReentrantLock();
     // guarded by writeLock; null until the connection is open
     private @Nullable DataOutputStream out;
     private long sentBytes;
@@ -82,11 +90,12 @@ final class PeerFrameSender {
 
     /** Queues a frame for the writer thread. Returns false if the queue is full. */
     boolean enqueue(PeerFrame frame) {
-        pendingFrames.incrementAndGet();
+        if (frame.type() == FrameType.REQUEST && !requestBytes.tryAcquire(frame.payload().length)) {return false;}
+pendingFrames.incrementAndGet();
         if (queue.offer(frame)) {
             return true;
         }
-        pendingFrames.decrementAndGet();
+        pendingFrames.decrementAndGet();releaseBytes(frame);
         return false;
     }
 
@@ -107,13 +116,15 @@ final class PeerFrameSender {
                 return; // pendingFrames stays above zero, which prevents inline writes
             }
             pendingFrames.addAndGet(-batch.size());
-            batch.clear();
+            batch.forEach(this::releaseBytes);batch.clear();
             batch.add(queue.take());
             queue.drainTo(batch, MAX_BATCH_FRAMES - 1);
         }
     }
 
-    private void writeAndFlush(List<PeerFrame> frames, DataOutputStream output) throws IOException {
+    private void releaseBytes(PeerFrame frame) {if (frame.type() == FrameType.REQUEST) {requestBytes.release(frame.payload().length);}}
+
+private void writeAndFlush(List<PeerFrame> frames, DataOutputStream output) throws IOException {
         for (PeerFrame frame : frames) {
             frame.write(output);
             sentBytes += PeerFlowControl.weight(frame.header());

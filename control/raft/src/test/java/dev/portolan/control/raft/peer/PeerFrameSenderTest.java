@@ -1,5 +1,8 @@
 package dev.portolan.control.raft.peer;
 
+import java.util.concurrent.FutureTask;
+import org.awaitility.Awaitility;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +40,18 @@ final class PeerFrameSenderTest {
             writer.join();
         }
     }
+
+@Test void boundsQueuedRequestBytesUntilTheyAreWritten() throws Exception {
+var sender = new PeerFrameSender(null);
+PeerFrame request = PeerFrame.of(FrameType.REQUEST, 1, 1, new byte[PeerFrameSender.MAX_QUEUED_REQUEST_BYTES / 64]);
+for (int i = 0; i < 64; i++) {assertThat(sender.send(request)).isTrue();}
+
+assertThat(sender.send(request)).isFalse();
+assertThat(sender.send(PeerFrame.of(FrameType.ONE_WAY, 1, 1, new byte[1]))).isTrue();
+
+stream.started.add(Thread.startVirtualThread(new FutureTask<>(() -> {sender.runWriter(OutputStream.nullOutputStream()); return null;})));
+Awaitility.await().until(() -> sender.send(request));
+}
 
     @Test
     void writesSmallFrameInlineAndQueuesLargeFrame() throws Exception {

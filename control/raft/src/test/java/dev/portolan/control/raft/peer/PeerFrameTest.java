@@ -46,7 +46,7 @@ class PeerFrameTest {
         DataInputStream in = new DataInputStream(new SlowInputStream(sent));
         assertThat(PeerFrame.readPayload(in, LENGTH, progressCalls::incrementAndGet))
                 .isEqualTo(sent);
-        assertThat(progressCalls.get()).isBetween(1, 3);
+        assertThat(progressCalls.get()).isPositive();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.portolan.control.store.snapshot;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import dev.portolan.control.store.log.LogIndex;
 
 import org.slf4j.Logger;
@@ -20,6 +22,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class BackgroundSnapshotWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundSnapshotWriter.class);
+private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final SnapshotDirectory files;
 
@@ -45,7 +48,7 @@ public final class BackgroundSnapshotWriter implements AutoCloseable {
      */
     public synchronized void submit(LogIndex index, SnapshotDirectory.ContentWriter content) {
         latestWrite =
-                latestWrite.handleAsync((previous, failure) -> write(index, content), executor);
+                latestWrite.handleAsync((previous, failure) -> {if (failure != null) {LOG.warn("snapshot=previous written=false", failure);} return write(index, content);}, executor);
     }
 
     /**
@@ -81,6 +84,7 @@ public final class BackgroundSnapshotWriter implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
+if (!Uninterruptibles.awaitTerminationUninterruptibly(executor, CLOSE_TIMEOUT)) {LOG.warn("snapshot=abandoned cause=\"the write did not stop in time\"");}
     }
 
     private LogIndex write(LogIndex index, SnapshotDirectory.ContentWriter content) {

@@ -27,6 +27,15 @@ class BackgroundSnapshotWriterTest {
         writer.close();
     }
 
+@Test void closeWaitsForInterruptedWriteToCleanUp() throws IOException {
+var started = new CountDownLatch(1);
+writer.submit(new LogIndex(5), _ -> {started.countDown(); await(new CountDownLatch(1));});
+await(started);
+
+writer.close();
+
+assertThat(disk.listFiles()).isEmpty();}
+
     @Test
     void submitDoesNotWaitForDisk() {
         CountDownLatch diskReady = new CountDownLatch(1);
