@@ -246,13 +246,7 @@ public final class Raft {
                                 leaderRole.startRead(now)));
     }
 
-    /**
-     * A pending ReadIndex request.
-     *
-     * @param commitPosition the last committed entry when the read started
-     * @param sequence the sequence number of the last request sent before the read
-     */
-    public record ReadState(LogPosition commitPosition, long term, long sequence) {}
+    
 
     /**
      * Returns true if a quorum has confirmed that this node was still the leader when the read

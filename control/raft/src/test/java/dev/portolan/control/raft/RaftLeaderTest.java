@@ -91,7 +91,7 @@ class RaftLeaderTest {
     @Test
     void confirmsReadOnlyWithResponsesToLaterRequests() {
         acknowledge(B, 2, 2);
-        Raft.ReadState readState = raft.readIndex(NOW).orElseThrow();
+        ReadState readState = raft.readIndex(NOW).orElseThrow();
         raft.step(B, new AppendEntriesResponse(2, readState.sequence(), true, 2, 2), NOW);
         assertThat(raft.isReadConfirmed(readState)).isFalse();
         raft.step(B, new AppendEntriesResponse(2, readState.sequence() + 1, true, 2, 2), NOW);

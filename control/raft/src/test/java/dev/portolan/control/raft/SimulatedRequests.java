@@ -15,7 +15,7 @@ final class SimulatedRequests {
     private final Map<Long, LogPosition> proposals = new HashMap<>();
     private final List<PendingRead> reads = new ArrayList<>();
 
-    private record PendingRead(long readId, Raft.ReadState readState) {}
+    private record PendingRead(long readId, ReadState readState) {}
 
     SimulatedRequests(SimulatedRaftCluster cluster) {
         this.cluster = cluster;

@@ -1,5 +1,8 @@
 package dev.portolan.control.engines.embedded;
 
+import dev.portolan.control.raft.ReadState;
+
+import dev.portolan.control.engines.leader.NotLeaderException;
 import dev.portolan.control.engines.leader.LeadershipLostException;
 import dev.portolan.control.engines.leader.NotLeaderException;
 import dev.portolan.control.raft.LogPosition;
@@ -25,7 +28,7 @@ final class PendingLeaderRequests {
     /** An entry that this node appended as leader and that awaits commitment. */
     private record PendingProposal(LogPosition position, CompletableFuture<Long> index) {}
 
-    private record PendingRead(Raft.ReadState readState, CompletableFuture<Long> index) {}
+    private record PendingRead(ReadState readState, CompletableFuture<Long> index) {}
 
     PendingLeaderRequests(Raft raft) {
         this.raft = raft;

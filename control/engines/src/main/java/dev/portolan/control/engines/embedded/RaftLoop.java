@@ -55,9 +55,6 @@ final class RaftLoop implements AutoCloseable {
 
     private static final long WAIT_TIMEOUT_MILLIS = 10_000;
 
-    /** The interval at which a leader checks whether its disk is too slow. */
-    private static final long DISK_CHECK_INTERVAL_NANOS = 1_000_000_000L;
-
     /**
      * The interval between warnings that there is no leader, and the delay before the first one.
      */
@@ -79,7 +76,7 @@ final class RaftLoop implements AutoCloseable {
     private final AppliedIndex applied;
     private final LeadershipNotifier leadership;
     private final Transport transport;
-    private final Duration electionTimeout;
+    private final SlowDiskMonitor diskMonitor;
     private final LongSupplier clock;
     private final FatalHandler fatalHandler;
     private final BlockingQueue<RaftLoopEvent> events = new LinkedBlockingQueue<>(QUEUE_CAPACITY);
@@ -107,10 +104,6 @@ final class RaftLoop implements AutoCloseable {
     private long knownMembershipIndex = -1;
     private boolean installing;
 
-    /** A moving average of the journal's fsync time. */
-    private long syncLatencyNanos;
-
-    private long lastDiskCheckAt;
     private long lastWarningAt;
 
     /** The index that this node must apply before it publishes its leadership. */
@@ -132,7 +125,7 @@ final class RaftLoop implements AutoCloseable {
             Duration electionTimeout,
             LongSupplier clock,
             FatalHandler fatalHandler) {
-        this.electionTimeout = electionTimeout;
+        this.diskMonitor = new SlowDiskMonitor(raft, electionTimeout);
         this.self = self;
         this.raft = raft;
         this.requests = new PendingLeaderRequests(raft);
@@ -309,23 +302,7 @@ final class RaftLoop implements AutoCloseable {
             return false;
         }
         long now = clock.getAsLong();
-        syncLatencyNanos += (now - start - syncLatencyNanos) / 8;
-        raft.onLogSynced();
-        if (now >= lastDiskCheckAt + DISK_CHECK_INTERVAL_NANOS) {
-            lastDiskCheckAt = now;
-            SlowDiskPolicy.chooseTransferee(
-                            raft.status(now), Duration.ofNanos(syncLatencyNanos), electionTimeout)
-                    .ifPresent(transferee -> {
-                        LOG.warn(
-                                "node={} leader={} cause=\"transferring leadership: fsync takes {}"
-                                        + " ms on this node\"",
-                                self,
-                                transferee,
-                                TimeUnit.NANOSECONDS.toMillis(syncLatencyNanos));
-                        raft.transferLeadership(transferee, now);
-                    });
-        }
-        return true;
+        raft.onLogSynced();diskMonitor.onSynced(now - start, now);return true;
     }
 
     /** Publishes changes of term, leader and membership. */

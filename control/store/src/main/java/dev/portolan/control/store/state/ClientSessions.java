@@ -75,18 +75,8 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
         }
 
         private static long bytesOf(StoreResult result) {
-            if (!(result instanceof StoreResult.WriteResult writeResult)) {
-                return 0;
-            }
-            List<StoredObject> objects =
-                    switch (writeResult.outcome()) {
-                        case WriteOutcome.Written written -> written.objects();
-                        case WriteOutcome.AlreadyExists exists -> List.of(exists.existing());
-                        case WriteOutcome.Conflict conflict -> List.of(conflict.actual());
-                        case WriteOutcome.NotFound _ -> List.of();
-                    };
             long sum = 0;
-            for (StoredObject object : objects) {
+            for (StoredObject object : ResultCodec.referencedObjects(result)) {
                 sum += object.content().memoryBytes();
             }
             return sum;

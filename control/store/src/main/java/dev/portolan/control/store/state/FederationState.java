@@ -213,18 +213,7 @@ public final class FederationState implements StoreState {
         if (!history.covers(pastRevision) || pastRevision.isAfter(revision)) {
             return Optional.empty();
         }
-        TreeMap<ResourceKey, StoredObject> items = new TreeMap<>();
-        list(type, namespace).forEach(object -> items.put(object.key(), object));
-        for (WatchEvent event : history.eventsAfter(pastRevision).reversed()) {
-            ResourceKey key = event.object().key();
-            if (key.type().equals(type)
-                    && (namespace.isNone() || key.namespace().equals(namespace))) {
-                event.previous()
-                        .ifPresentOrElse(before -> items.put(key, before), () -> items.remove(key));
-            }
-        }
-        return Optional.of(List.copyOf(items.values()));
-    }
+        return Optional.of(history.rewind(list(type, namespace), type, namespace, pastRevision));}
 
     @Override
     public List<ResourceType> types() {

@@ -1,5 +1,11 @@
 package dev.portolan.control.store.state;
 
+import java.util.TreeMap;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.ResourceKey;
+
 import dev.portolan.model.resource.Document;
 
 import dev.portolan.model.resource.Revision;
@@ -121,7 +127,18 @@ record WatchHistory(
         return events;
     }
 
-    /** Returns all retained events, oldest first. */
+    /** Undoes the changes after {@code revision} in the current list of a type and namespace. */
+List<StoredObject> rewind(List<StoredObject> current, ResourceType type, Namespace namespace, Revision revision) {
+TreeMap<ResourceKey, StoredObject> items = new TreeMap<>();
+current.forEach(object -> items.put(object.key(), object));
+for (WatchEvent event : eventsAfter(revision).reversed()) {
+ResourceKey key = event.object().key();
+if (key.type().equals(type) && (namespace.isNone() || key.namespace().equals(namespace))) {
+event.previous().ifPresentOrElse(before -> items.put(key, before), () -> items.remove(key));
+}}
+return List.copyOf(items.values());}
+
+/** Returns all retained events, oldest first. */
     List<WatchEvent> events() {
         return eventsAfter(Revision.ZERO);
     }

@@ -1,16 +1,14 @@
-package dev.portolan.control.raft.peer;
+package dev.portolan.model.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.model.control.NodeAddress;
-import dev.portolan.model.control.NodeName;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PeerAddressParsingTest {
+class NodeAddressTest {
     @Test
     void parsesNameHostAndPort() {
         assertThat(NodeAddress.parse("node-1=10.0.0.1:7443"))
