@@ -1,15 +1,5 @@
 package dev.portolan.control.engines;
 
-import java.util.concurrent.locks.LockSupport;
-
-import dev.portolan.control.store.StateMachineReplica;
-import dev.portolan.control.store.FeatureLevelReporter;
-import dev.portolan.control.store.ReplicatedCoordinator;
-import dev.portolan.control.store.FileSnapshotStore;
-import dev.portolan.control.store.ReplicatedStore;
-import dev.portolan.control.store.StoreEventSink;
-import dev.portolan.control.store.CommandProposer;
-
 import dev.portolan.control.engines.atomix.AtomixCommandLog;
 import dev.portolan.control.engines.atomix.AtomixOptions;
 import dev.portolan.control.engines.embedded.RaftAdmin;
@@ -61,6 +51,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
@@ -347,9 +338,12 @@ public final class ControlNode implements AutoCloseable {
                 LOG.warn(
                         "node={} leading=false term={} cause=\"{}\"",
                         options.nodeId(),
-                        term.value(), e.getMessage());
-if (Thread.currentThread().isInterrupted()) {return;}
-LockSupport.parkNanos(options.heartbeat().toNanos());
+                        term.value(),
+                        e.getMessage());
+                if (Thread.currentThread().isInterrupted()) {
+                    return;
+                }
+                LockSupport.parkNanos(options.heartbeat().toNanos());
             }
         }
     }

@@ -79,7 +79,8 @@ public final class Raft {
             }
             case RaftMessage.InstallSnapshot request -> {
                 if (acceptLeaderOrReject(from, request.term(), request.sequence(), now)) {
-                    log.handleInstallSnapshot(request).ifPresent(response -> outbox.sendAfterSync(from, response));
+                    log.handleInstallSnapshot(request)
+                            .ifPresent(response -> outbox.sendAfterSync(from, response));
                 }
             }
             case RaftMessage.AppendEntriesResponse response -> {
@@ -245,8 +246,6 @@ public final class Raft {
                                 term(),
                                 leaderRole.startRead(now)));
     }
-
-    
 
     /**
      * Returns true if a quorum has confirmed that this node was still the leader when the read

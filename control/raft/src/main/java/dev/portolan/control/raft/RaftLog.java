@@ -181,7 +181,8 @@ final class RaftLog {
      * @return a response to send after the next sync if the log already covers the snapshot, or
      *     empty if it must be installed first
      */
-    Optional<RaftMessage.AppendEntriesResponse> handleInstallSnapshot(RaftMessage.InstallSnapshot request) {
+    Optional<RaftMessage.AppendEntriesResponse> handleInstallSnapshot(
+            RaftMessage.InstallSnapshot request) {
         LogPosition last = request.snapshot().lastIncluded();
         if (last.index() <= commitIndex || contains(last)) {
             commitTo(last.index());

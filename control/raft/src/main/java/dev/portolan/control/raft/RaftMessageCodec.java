@@ -77,7 +77,8 @@ public final class RaftMessageCodec {
                 out.writeByte(INSTALL_SNAPSHOT);
                 out.writeLong(install.term());
                 out.writeLong(install.sequence());
-                writeSnapshot(out, install.snapshot());}
+                writeSnapshot(out, install.snapshot());
+            }
             case RaftMessage.TimeoutNow timeoutNow -> {
                 out.writeByte(TIMEOUT_NOW);
                 out.writeLong(timeoutNow.term());
@@ -116,9 +117,7 @@ public final class RaftMessageCodec {
             case RECEIVE_IN_PROGRESS -> new RaftMessage.ReceiveInProgress(term, in.readLong());
             case INSTALL_SNAPSHOT ->
                     new RaftMessage.InstallSnapshot(
-                            term,
-                            in.readNonNegativeLong(),
-                            readSnapshot(in));
+                            term, in.readNonNegativeLong(), readSnapshot(in));
             case TIMEOUT_NOW -> new RaftMessage.TimeoutNow(term);
             case EXCLUDED ->
                     new RaftMessage.Excluded(
@@ -142,13 +141,19 @@ public final class RaftMessageCodec {
     }
 
     /** Encodes a snapshot. InstallSnapshot and the journal's snapshot files share this format. */
-public static void writeSnapshot(WireWriter out, RaftSnapshot snapshot) {
-writePosition(out, snapshot.lastIncluded());out.writeBytes(RaftMembership.CODEC.encode(snapshot.membership()));out.writeBytes(snapshot.data());}
+    public static void writeSnapshot(WireWriter out, RaftSnapshot snapshot) {
+        writePosition(out, snapshot.lastIncluded());
+        out.writeBytes(RaftMembership.CODEC.encode(snapshot.membership()));
+        out.writeBytes(snapshot.data());
+    }
 
-/** Decodes the format of {@link #writeSnapshot}. */
-public static RaftSnapshot readSnapshot(WireReader in) {return new RaftSnapshot(readPosition(in), RaftMembership.CODEC.decode(in.readBytes()), in.readBytes());}
+    /** Decodes the format of {@link #writeSnapshot}. */
+    public static RaftSnapshot readSnapshot(WireReader in) {
+        return new RaftSnapshot(
+                readPosition(in), RaftMembership.CODEC.decode(in.readBytes()), in.readBytes());
+    }
 
-private static void writePosition(WireWriter out, LogPosition position) {
+    private static void writePosition(WireWriter out, LogPosition position) {
         out.writeLong(position.index());
         out.writeLong(position.term());
     }

@@ -208,7 +208,6 @@ final class SimulatedRaftNode {
         enqueue(running -> requests.read(readId, running, clock()));
     }
 
-
     void changeMembership(UnaryOperator<RaftMembership> change) {
         enqueue(running -> running.proposeMembership(change.apply(membership()), clock()));
     }

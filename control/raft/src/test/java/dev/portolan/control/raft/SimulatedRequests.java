@@ -47,8 +47,7 @@ final class SimulatedRequests {
         }
     }
 
-    /**
-     * Completes the confirmed reads.*/
+    /** Completes the confirmed reads. */
     void completeReads(Raft raft, long term) {
         reads.removeIf(read -> {
             boolean isConfirmed =
@@ -58,7 +57,6 @@ final class SimulatedRequests {
                 LogPosition committed = read.readState.commitPosition();
                 cluster.checker()
                         .observe(new RaftTraceEvent.ReadCompleted(read.readId, committed.index()));
-                
             }
             return isConfirmed || read.readState.term() != term;
         });

@@ -3,7 +3,6 @@ package dev.portolan.control.store;
 import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.store.log.StateMachinePeers;
 import dev.portolan.control.store.state.FederationState;
-import dev.portolan.control.store.state.SnapshotCodec;
 
 /**
  * Storage for snapshots of the state machine: either inline in the Raft snapshot, or in separate
@@ -37,5 +36,4 @@ public interface StateSnapshotStore extends AutoCloseable {
 
     @Override
     void close();
-
-    }
+}

@@ -131,7 +131,6 @@ final class AtomixServer {
         return fsync;
     }
 
-
     boolean isClosed() {
         return closed;
     }

@@ -2,17 +2,12 @@ package dev.portolan.control.engines.atomix;
 
 import dev.portolan.control.raft.disk.LocalDisk;
 
-import dev.portolan.control.raft.disk.DataDirectories;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32;
 
 /**
@@ -23,9 +18,8 @@ import java.util.zip.CRC32;
 final class AtomixVoteFile {
     private static final int FORMAT = 1;
 
-/** The size of the checksum, format and term. */
-private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
-
+    /** The size of the checksum, format and term. */
+    private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
 
     private final Path file;
     private long term;
@@ -63,7 +57,9 @@ private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
     private void read() {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-            if (bytes.remaining() < HEADER_BYTES || bytes.getLong() != checksum(bytes.slice()) || bytes.getInt() != FORMAT) {
+            if (bytes.remaining() < HEADER_BYTES
+                    || bytes.getLong() != checksum(bytes.slice())
+                    || bytes.getInt() != FORMAT) {
                 throw new IllegalStateException(
                         file
                                 + " is damaged or has an unsupported format; remove this node from"
@@ -89,7 +85,10 @@ private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
                         .flip();
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + content.remaining());
         bytes.putLong(checksum(content.duplicate())).put(content).flip();
-        try { LocalDisk.at(file.resolveSibling("")).writeAtomically(file.getFileName().toString(), bytes);} catch (IOException e) {
+        try {
+            LocalDisk.at(file.resolveSibling(""))
+                    .writeAtomically(file.getFileName().toString(), bytes);
+        } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }

@@ -207,7 +207,8 @@ final class ApplyLoop implements AutoCloseable {
         if (isWritingSnapshot || lastApplied.index() == snapshotIndex) {
             return;
         }
-        isWritingSnapshot = true; snapshotIndex = lastApplied.index();
+        isWritingSnapshot = true;
+        snapshotIndex = lastApplied.index();
         bytesSinceSnapshot = 0;
         bytesSinceWriteBegan = 0;
         onSnapshot.accept(

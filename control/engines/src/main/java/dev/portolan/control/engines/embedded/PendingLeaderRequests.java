@@ -1,12 +1,10 @@
 package dev.portolan.control.engines.embedded;
 
-import dev.portolan.control.raft.ReadState;
-
-import dev.portolan.control.engines.leader.NotLeaderException;
 import dev.portolan.control.engines.leader.LeadershipLostException;
 import dev.portolan.control.engines.leader.NotLeaderException;
 import dev.portolan.control.raft.LogPosition;
 import dev.portolan.control.raft.Raft;
+import dev.portolan.control.raft.ReadState;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

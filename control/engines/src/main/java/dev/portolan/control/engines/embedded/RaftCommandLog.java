@@ -2,9 +2,6 @@ package dev.portolan.control.engines.embedded;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 
-import dev.portolan.control.store.log.LeadershipNotifier;
-import dev.portolan.control.engines.leader.NotLeaderException;
-import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.engines.leader.AppliedIndex;
 import dev.portolan.control.engines.leader.LeaderClient;
 import dev.portolan.control.engines.leader.LeaderEndpoint;
@@ -327,7 +324,9 @@ public final class RaftCommandLog implements DurableLog, RaftAdmin {
         applyLoop.close();
         applied.close();
         snapshotExecutor.shutdownNow();
-if (!Uninterruptibles.awaitTerminationUninterruptibly(snapshotExecutor, LOOP_TIMEOUT)) {LOG.warn("snapshot=abandoned cause=\"the write did not stop in time\"");}
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(snapshotExecutor, LOOP_TIMEOUT)) {
+            LOG.warn("snapshot=abandoned cause=\"the write did not stop in time\"");
+        }
         transport.close();
         try {
             directory.close();

@@ -1,7 +1,6 @@
 package dev.portolan.control.engines.embedded;
 
 import dev.portolan.control.engines.leader.AppliedIndex;
-import dev.portolan.control.engines.membership.SlowDiskPolicy;
 import dev.portolan.control.raft.HeartbeatResponder;
 import dev.portolan.control.raft.LogEntry;
 import dev.portolan.control.raft.OutboundMessage;
@@ -302,7 +301,9 @@ final class RaftLoop implements AutoCloseable {
             return false;
         }
         long now = clock.getAsLong();
-        raft.onLogSynced();diskMonitor.onSynced(now - start, now);return true;
+        raft.onLogSynced();
+        diskMonitor.onSynced(now - start, now);
+        return true;
     }
 
     /** Publishes changes of term, leader and membership. */

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 class AtomixVoteFileTest {
     @TempDir Path directory;
 
-@Test void refusesATruncatedFile() throws Exception {
-Path file = Files.write(directory.resolve("ballot"), new byte[8]);
+    @Test
+    void refusesATruncatedFile() throws Exception {
+        Path file = Files.write(directory.resolve("ballot"), new byte[8]);
 
-assertThatThrownBy(() -> new AtomixVoteFile(file)).hasMessageContaining("damaged");}
+        assertThatThrownBy(() -> new AtomixVoteFile(file)).hasMessageContaining("damaged");
+    }
 
     @Test
     void grantsOneVotePerTerm() {

@@ -10,9 +10,8 @@ import java.util.List;
  * directory entry only after {@link #syncDirectory}. Thread-safe.
  */
 public interface Disk {
-/** The suffix of a file that {@link #writeAtomically} has not yet renamed. */
-String TEMP_SUFFIX = ".new";
-
+    /** The suffix of a file that {@link #writeAtomically} has not yet renamed. */
+    String TEMP_SUFFIX = ".new";
 
     /** Returns the names of all files. */
     List<String> listFiles() throws IOException;

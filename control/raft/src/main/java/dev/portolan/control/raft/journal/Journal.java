@@ -91,7 +91,10 @@ public final class Journal implements LogStorage, AutoCloseable {
             long durableIndex = indexFile.index();
             boolean continuesSnapshot = scan.continuesFrom(snapshotPosition, durableIndex);
             if (scan.isTorn()) {
-                LOG.warn("journal=truncated durable_index={} cause=\"{}\"", durableIndex, scan.describeEnd());
+                LOG.warn(
+                        "journal=truncated durable_index={} cause=\"{}\"",
+                        durableIndex,
+                        scan.describeEnd());
             }
             JournalSegments segments =
                     JournalSegments.recover(

@@ -49,7 +49,8 @@ final class PreallocatedSegment implements AutoCloseable {
         try {
             return await();
         } catch (ExecutionException e) {
-            LOG.warn("file={} preallocated=false cause=\"{}\"", disk.describe(name), e.getMessage());
+            LOG.warn(
+                    "file={} preallocated=false cause=\"{}\"", disk.describe(name), e.getMessage());
             return allocate();
         }
     }
@@ -86,7 +87,8 @@ final class PreallocatedSegment implements AutoCloseable {
         try {
             await().close();
         } catch (ExecutionException e) {
-            LOG.debug("file={} preallocated=false cause=\"{}\"", disk.describe(name), e.getMessage());
+            LOG.debug(
+                    "file={} preallocated=false cause=\"{}\"", disk.describe(name), e.getMessage());
         }
     }
 }

@@ -1,14 +1,9 @@
 package dev.portolan.control.raft.journal;
 
-import dev.portolan.control.raft.LogPosition;
-import dev.portolan.control.raft.RaftMembership;
-import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.control.raft.RaftMessageCodec;
-
+import dev.portolan.control.raft.RaftSnapshot;
 import dev.portolan.control.raft.disk.Disk;
 import dev.portolan.control.raft.wire.WireCodec;
-import dev.portolan.control.raft.wire.WireReader;
-import dev.portolan.control.raft.wire.WireWriter;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +24,8 @@ final class RaftSnapshotStore {
     private static final int FORMAT = 1;
     private static final int RETAINED_SNAPSHOTS = 2;
     private static final WireCodec<RaftSnapshot> CODEC =
-            new WireCodec<>("snapshot", RaftMessageCodec::writeSnapshot, RaftMessageCodec::readSnapshot);
+            new WireCodec<>(
+                    "snapshot", RaftMessageCodec::writeSnapshot, RaftMessageCodec::readSnapshot);
 
     private final Disk disk;
 
@@ -42,9 +38,14 @@ final class RaftSnapshotStore {
         file(snapshot.lastIncluded().index() + SUFFIX).write(snapshot);
         List<String> names = fileNames();
         for (String old : names.subList(Math.min(RETAINED_SNAPSHOTS, names.size()), names.size())) {
-            disk.delete(old); }
-// A crash during an earlier save may have left its temporary file.
-for (String name : disk.listFiles()) {if (name.endsWith(SUFFIX + Disk.TEMP_SUFFIX)) {disk.delete(name);}}
+            disk.delete(old);
+        }
+        // A crash during an earlier save may have left its temporary file.
+        for (String name : disk.listFiles()) {
+            if (name.endsWith(SUFFIX + Disk.TEMP_SUFFIX)) {
+                disk.delete(name);
+            }
+        }
     }
 
     /** Returns the newest intact snapshot. */
@@ -76,5 +77,4 @@ for (String name : disk.listFiles()) {if (name.endsWith(SUFFIX + Disk.TEMP_SUFFI
                 .sorted(Comparator.comparingLong(NumberedFileNames::number).reversed())
                 .toList();
     }
-
-    }
+}

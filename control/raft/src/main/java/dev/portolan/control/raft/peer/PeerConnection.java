@@ -123,7 +123,7 @@ final class PeerConnection {
         if (!closed && !send(PeerFrame.of(FrameType.REQUEST, kind.code(), call.id(), payload))) {
             call.fail(
                     new PeerTransport.NotSentException(
-                            "too many messages are queued for "+ peerLabel));
+                            "too many messages are queued for " + peerLabel));
         }
         if (closed) {
             call.fail(closedException());

@@ -1,7 +1,5 @@
 package dev.portolan.control.raft.peer;
 
-import java.util.concurrent.Semaphore;
-
 import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedOutputStream;
@@ -12,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -26,10 +25,11 @@ import java.util.concurrent.locks.ReentrantLock;
 final class PeerFrameSender {
     static final int QUEUE_CAPACITY = 4_096;
 
-/** The limit on queued request payloads. A request stays queued after its caller has timed out, so a stalled peer could otherwise pin gigabytes. */
-static final int MAX_QUEUED_REQUEST_BYTES = 64 * 1024 * 1024;
-
-
+    /**
+     * The limit on queued request payloads. A request stays queued after its caller has timed out,
+     * so a stalled peer could otherwise pin gigabytes.
+     */
+    static final int MAX_QUEUED_REQUEST_BYTES = 64 * 1024 * 1024;
 
     private static final int MAX_BATCH_FRAMES = 256;
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -49,7 +49,7 @@ static final int MAX_QUEUED_REQUEST_BYTES = 64 * 1024 * 1024;
     private final AtomicInteger pendingFrames = new AtomicInteger();
 
     private final Semaphore requestBytes = new Semaphore(MAX_QUEUED_REQUEST_BYTES);
-private final ReentrantLock writeLock = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
     // guarded by writeLock; null until the connection is open
     private @Nullable DataOutputStream out;
     private long sentBytes;
@@ -90,12 +90,15 @@ private final ReentrantLock writeLock = new ReentrantLock();
 
     /** Queues a frame for the writer thread. Returns false if the queue is full. */
     boolean enqueue(PeerFrame frame) {
-        if (frame.type() == FrameType.REQUEST && !requestBytes.tryAcquire(frame.payload().length)) {return false;}
-pendingFrames.incrementAndGet();
+        if (frame.type() == FrameType.REQUEST && !requestBytes.tryAcquire(frame.payload().length)) {
+            return false;
+        }
+        pendingFrames.incrementAndGet();
         if (queue.offer(frame)) {
             return true;
         }
-        pendingFrames.decrementAndGet();releaseBytes(frame);
+        pendingFrames.decrementAndGet();
+        releaseBytes(frame);
         return false;
     }
 
@@ -116,15 +119,20 @@ pendingFrames.incrementAndGet();
                 return; // pendingFrames stays above zero, which prevents inline writes
             }
             pendingFrames.addAndGet(-batch.size());
-            batch.forEach(this::releaseBytes);batch.clear();
+            batch.forEach(this::releaseBytes);
+            batch.clear();
             batch.add(queue.take());
             queue.drainTo(batch, MAX_BATCH_FRAMES - 1);
         }
     }
 
-    private void releaseBytes(PeerFrame frame) {if (frame.type() == FrameType.REQUEST) {requestBytes.release(frame.payload().length);}}
+    private void releaseBytes(PeerFrame frame) {
+        if (frame.type() == FrameType.REQUEST) {
+            requestBytes.release(frame.payload().length);
+        }
+    }
 
-private void writeAndFlush(List<PeerFrame> frames, DataOutputStream output) throws IOException {
+    private void writeAndFlush(List<PeerFrame> frames, DataOutputStream output) throws IOException {
         for (PeerFrame frame : frames) {
             frame.write(output);
             sentBytes += PeerFlowControl.weight(frame.header());

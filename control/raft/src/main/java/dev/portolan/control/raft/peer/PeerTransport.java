@@ -275,7 +275,8 @@ public final class PeerTransport implements AutoCloseable {
             throws IOException {
         Socket socket = new Socket();
         try {
-            socket.setTcpNoDelay(true);socket.setKeepAlive(true);
+            socket.setTcpNoDelay(true);
+            socket.setKeepAlive(true);
             socket.connect(
                     new InetSocketAddress(peer.host(), peer.port()),
                     (int) HANDSHAKE_TIMEOUT.toMillis());
@@ -306,7 +307,9 @@ public final class PeerTransport implements AutoCloseable {
             try {
                 Socket socket = local.listener().accept();
                 if (handshakePermits.tryAcquire(socket, socket.getInetAddress())) {
-                    Thread.ofVirtual().name("peer-handshake").start(() -> authenticate(socket, local));
+                    Thread.ofVirtual()
+                            .name("peer-handshake")
+                            .start(() -> authenticate(socket, local));
                 } else {
                     socket.close();
                 }
@@ -322,7 +325,8 @@ public final class PeerTransport implements AutoCloseable {
     private void authenticate(Socket socket, Endpoint local) {
         String address = String.valueOf(socket.getRemoteSocketAddress());
         try {
-            socket.setTcpNoDelay(true);socket.setKeepAlive(true);
+            socket.setTcpNoDelay(true);
+            socket.setKeepAlive(true);
             socket.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
             SSLSocket tlsSocket = local.tls().handshakeAsServer(socket);
             Optional<PeerIdentity> caller = PeerVerifier.identity(tlsSocket);
@@ -372,7 +376,8 @@ public final class PeerTransport implements AutoCloseable {
             socket.setSoTimeout((int) DRAIN_TIMEOUT.toMillis());
             long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
             byte[] discarded = new byte[FrameHeader.BYTES];
-            while (System.nanoTime() - deadline < 0 && socket.getInputStream().read(discarded) >= 0) {
+            while (System.nanoTime() - deadline < 0
+                    && socket.getInputStream().read(discarded) >= 0) {
                 LOG.trace("peers=draining");
             }
         } catch (IOException e) {

@@ -1,21 +1,26 @@
 package dev.portolan.control.raft.disk;
 
-import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 
 class DirectoryLockTest {
-@Test void secondAttemptFailsWithoutOpeningTheLockFile(@TempDir Path directory) throws IOException {
-try (var _ = DirectoryLock.acquire(directory)) {
-// Opening the file would create it again.
-Files.delete(directory.resolve("in-use"));
+    @Test
+    void secondAttemptFailsWithoutOpeningTheLockFile(@TempDir Path directory) throws IOException {
+        try (var _ = DirectoryLock.acquire(directory)) {
+            // Opening the file would create it again.
+            Files.delete(directory.resolve("in-use"));
 
-assertThatThrownBy(() -> DirectoryLock.acquire(directory.resolve("."))).hasMessageContaining("is in use");
-assertThat(directory).isEmptyDirectory();
+            assertThatThrownBy(() -> DirectoryLock.acquire(directory.resolve(".")))
+                    .hasMessageContaining("is in use");
+            assertThat(directory).isEmptyDirectory();
+        }
+        DirectoryLock.acquire(directory).close();
+    }
 }
-DirectoryLock.acquire(directory).close();
-}}

@@ -33,13 +33,21 @@ class NodeDirectoryTest {
 
     private final List<String> fatalMessages = new ArrayList<>();
 
-@Test void savingSnapshotDeletesTemporaryFileLeftByCrash() throws IOException {
-try (NodeDirectory directory = open()) {write(directory);
-Path leftover = Files.createFile(dataDir().resolve("journal/1.snapshot.new"));
+    @Test
+    void savingSnapshotDeletesTemporaryFileLeftByCrash() throws IOException {
+        try (NodeDirectory directory = open()) {
+            write(directory);
+            Path leftover = Files.createFile(dataDir().resolve("journal/1.snapshot.new"));
 
-directory.journal().saveSnapshot(new RaftSnapshot(new LogPosition(2, 3), RaftMembership.NONE, new byte[0]));
+            directory
+                    .journal()
+                    .saveSnapshot(
+                            new RaftSnapshot(
+                                    new LogPosition(2, 3), RaftMembership.NONE, new byte[0]));
 
-assertThat(leftover).doesNotExist();}}
+            assertThat(leftover).doesNotExist();
+        }
+    }
 
     @Test
     void keepsIdentityVoteAndLogAcrossRestart() throws IOException {

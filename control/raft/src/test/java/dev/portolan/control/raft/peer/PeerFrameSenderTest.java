@@ -1,10 +1,8 @@
 package dev.portolan.control.raft.peer;
 
-import java.util.concurrent.FutureTask;
-import org.awaitility.Awaitility;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 
 /** Tests which thread writes a frame, and the order of frames. */
@@ -41,17 +40,30 @@ final class PeerFrameSenderTest {
         }
     }
 
-@Test void boundsQueuedRequestBytesUntilTheyAreWritten() throws Exception {
-var sender = new PeerFrameSender(null);
-PeerFrame request = PeerFrame.of(FrameType.REQUEST, 1, 1, new byte[PeerFrameSender.MAX_QUEUED_REQUEST_BYTES / 64]);
-for (int i = 0; i < 64; i++) {assertThat(sender.send(request)).isTrue();}
+    @Test
+    void boundsQueuedRequestBytesUntilTheyAreWritten() throws Exception {
+        var sender = new PeerFrameSender(null);
+        PeerFrame request =
+                PeerFrame.of(
+                        FrameType.REQUEST,
+                        1,
+                        1,
+                        new byte[PeerFrameSender.MAX_QUEUED_REQUEST_BYTES / 64]);
+        for (int i = 0; i < 64; i++) {
+            assertThat(sender.send(request)).isTrue();
+        }
 
-assertThat(sender.send(request)).isFalse();
-assertThat(sender.send(PeerFrame.of(FrameType.ONE_WAY, 1, 1, new byte[1]))).isTrue();
+        assertThat(sender.send(request)).isFalse();
+        assertThat(sender.send(PeerFrame.of(FrameType.ONE_WAY, 1, 1, new byte[1]))).isTrue();
 
-stream.started.add(Thread.startVirtualThread(new FutureTask<>(() -> {sender.runWriter(OutputStream.nullOutputStream()); return null;})));
-Awaitility.await().until(() -> sender.send(request));
-}
+        stream.started.add(
+                Thread.startVirtualThread(
+                        new FutureTask<>(() -> {
+                            sender.runWriter(OutputStream.nullOutputStream());
+                            return null;
+                        })));
+        Awaitility.await().until(() -> sender.send(request));
+    }
 
     @Test
     void writesSmallFrameInlineAndQueuesLargeFrame() throws Exception {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class BackgroundSnapshotWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundSnapshotWriter.class);
-private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final SnapshotDirectory files;
 
@@ -48,7 +48,14 @@ private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
      */
     public synchronized void submit(LogIndex index, SnapshotDirectory.ContentWriter content) {
         latestWrite =
-                latestWrite.handleAsync((previous, failure) -> {if (failure != null) {LOG.warn("snapshot=previous written=false", failure);} return write(index, content);}, executor);
+                latestWrite.handleAsync(
+                        (previous, failure) -> {
+                            if (failure != null) {
+                                LOG.warn("snapshot=previous written=false", failure);
+                            }
+                            return write(index, content);
+                        },
+                        executor);
     }
 
     /**
@@ -84,7 +91,9 @@ private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     @Override
     public void close() {
         executor.shutdownNow();
-if (!Uninterruptibles.awaitTerminationUninterruptibly(executor, CLOSE_TIMEOUT)) {LOG.warn("snapshot=abandoned cause=\"the write did not stop in time\"");}
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(executor, CLOSE_TIMEOUT)) {
+            LOG.warn("snapshot=abandoned cause=\"the write did not stop in time\"");
+        }
     }
 
     private LogIndex write(LogIndex index, SnapshotDirectory.ContentWriter content) {

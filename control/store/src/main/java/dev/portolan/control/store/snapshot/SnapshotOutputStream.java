@@ -59,7 +59,11 @@ final class SnapshotOutputStream extends OutputStream {
         }
         SnapshotManifest manifest =
                 new SnapshotManifest(
-                        index, chunk.capacity(), chunkCount, contentBytes, digest.hash().toString());
+                        index,
+                        chunk.capacity(),
+                        chunkCount,
+                        contentBytes,
+                        digest.hash().toString());
         target.append(SnapshotFormat.trailer(manifest));
         return manifest;
     }

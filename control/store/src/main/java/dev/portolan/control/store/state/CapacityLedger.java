@@ -181,7 +181,8 @@ record CapacityLedger(
     private CapacityLedger withPlacement(ResourceKey key, @Nullable StoredObject after) {
         PlacementUsage before = placements.get(key).orElse(PlacementUsage.NONE);
         PlacementUsage updated = after == null ? PlacementUsage.NONE : readUsage(after);
-        var sums = replaceShares(totals, before.charged(), updated.charged());return new CapacityLedger(
+        var sums = replaceShares(totals, before.charged(), updated.charged());
+        return new CapacityLedger(
                 capacities,
                 updated.charged().isEmpty() ? placements.remove(key) : placements.put(key, updated),
                 sums,
@@ -189,17 +190,26 @@ record CapacityLedger(
     }
 
     /** Replaces one Placement's shares in the totals per cluster, and drops totals of zero. */
-static PersistentSortedMap<ClusterName, ResourceVector> replaceShares(PersistentSortedMap<ClusterName, ResourceVector> totals, Map<ClusterName, ResourceVector> before, Map<ClusterName, ResourceVector> after) {
-var sums = totals;
-TreeSet<ClusterName> touched = new TreeSet<>(before.keySet());
-touched.addAll(after.keySet());
-for (ClusterName cluster : touched) {
-ResourceVector sum = sums.get(cluster).orElse(ResourceVector.ZERO).replaceTerm(before.getOrDefault(cluster, ResourceVector.ZERO), after.getOrDefault(cluster, ResourceVector.ZERO));
-sums = sum.equals(ResourceVector.ZERO) ? sums.remove(cluster) : sums.put(cluster, sum);
-}
-return sums;}
+    static PersistentSortedMap<ClusterName, ResourceVector> replaceShares(
+            PersistentSortedMap<ClusterName, ResourceVector> totals,
+            Map<ClusterName, ResourceVector> before,
+            Map<ClusterName, ResourceVector> after) {
+        var sums = totals;
+        TreeSet<ClusterName> touched = new TreeSet<>(before.keySet());
+        touched.addAll(after.keySet());
+        for (ClusterName cluster : touched) {
+            ResourceVector sum =
+                    sums.get(cluster)
+                            .orElse(ResourceVector.ZERO)
+                            .replaceTerm(
+                                    before.getOrDefault(cluster, ResourceVector.ZERO),
+                                    after.getOrDefault(cluster, ResourceVector.ZERO));
+            sums = sum.equals(ResourceVector.ZERO) ? sums.remove(cluster) : sums.put(cluster, sum);
+        }
+        return sums;
+    }
 
-private static Optional<MemberCluster> readMember(StoredObject object) {
+    private static Optional<MemberCluster> readMember(StoredObject object) {
         try {
             MemberCluster member = MemberCluster.read(object.content());
             return member.name().value().equals(object.key().name())

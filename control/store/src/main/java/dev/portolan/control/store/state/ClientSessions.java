@@ -1,11 +1,9 @@
 package dev.portolan.control.store.state;
 
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.WriteOutcome;
 
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**

@@ -19,7 +19,6 @@ import dev.portolan.model.volume.GroupName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The state of the replicated state machine at one log index: objects and their history, capacity
@@ -213,7 +212,8 @@ public final class FederationState implements StoreState {
         if (!history.covers(pastRevision) || pastRevision.isAfter(revision)) {
             return Optional.empty();
         }
-        return Optional.of(history.rewind(list(type, namespace), type, namespace, pastRevision));}
+        return Optional.of(history.rewind(list(type, namespace), type, namespace, pastRevision));
+    }
 
     @Override
     public List<ResourceType> types() {

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /**
  * The part of the {@link CapacityLedger} that tracks each namespace's reservations and
@@ -41,7 +40,9 @@ record QuotaLedger(
 
         NamespaceTotals with(
                 CapacityLedger.PlacementUsage before, CapacityLedger.PlacementUsage after) {
-            var totals = CapacityLedger.replaceShares(byCluster, before.reserved(), after.reserved());return new NamespaceTotals(
+            var totals =
+                    CapacityLedger.replaceShares(byCluster, before.reserved(), after.reserved());
+            return new NamespaceTotals(
                     total.replaceTerm(before.totalReserved(), after.totalReserved()), totals);
         }
     }

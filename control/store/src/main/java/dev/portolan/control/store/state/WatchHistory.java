@@ -1,18 +1,15 @@
 package dev.portolan.control.store.state;
 
-import java.util.TreeMap;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.ResourceKey;
-
-import dev.portolan.model.resource.Document;
-
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * The recent changes that serve watches and reads at past revisions, bounded by {@link
@@ -22,7 +19,8 @@ import java.util.List;
  * @param compactedRevision the revision after which the history is complete
  * @param bytes the total {@code Document.weight} of the changed objects
  * @param memoryBytes their total {@code Document.memoryBytes}
- * @param retainedBytes like {@code memoryBytes}, but counts the larger of each change's two versions
+ * @param retainedBytes like {@code memoryBytes}, but counts the larger of each change's two
+ *     versions
  */
 record WatchHistory(
         SequenceWindow<Change> changes,
@@ -110,11 +108,7 @@ record WatchHistory(
         return retained.size() == changes.size()
                 ? this
                 : new WatchHistory(
-                        retained,
-                        new Revision(compactedUpTo),
-                        bytesLeft,
-                        memoryLeft,
-                        retainedLeft);
+                        retained, new Revision(compactedUpTo), bytesLeft, memoryLeft, retainedLeft);
     }
 
     boolean covers(Revision from) {
@@ -128,17 +122,22 @@ record WatchHistory(
     }
 
     /** Undoes the changes after {@code revision} in the current list of a type and namespace. */
-List<StoredObject> rewind(List<StoredObject> current, ResourceType type, Namespace namespace, Revision revision) {
-TreeMap<ResourceKey, StoredObject> items = new TreeMap<>();
-current.forEach(object -> items.put(object.key(), object));
-for (WatchEvent event : eventsAfter(revision).reversed()) {
-ResourceKey key = event.object().key();
-if (key.type().equals(type) && (namespace.isNone() || key.namespace().equals(namespace))) {
-event.previous().ifPresentOrElse(before -> items.put(key, before), () -> items.remove(key));
-}}
-return List.copyOf(items.values());}
+    List<StoredObject> rewind(
+            List<StoredObject> current, ResourceType type, Namespace namespace, Revision revision) {
+        TreeMap<ResourceKey, StoredObject> items = new TreeMap<>();
+        current.forEach(object -> items.put(object.key(), object));
+        for (WatchEvent event : eventsAfter(revision).reversed()) {
+            ResourceKey key = event.object().key();
+            if (key.type().equals(type)
+                    && (namespace.isNone() || key.namespace().equals(namespace))) {
+                event.previous()
+                        .ifPresentOrElse(before -> items.put(key, before), () -> items.remove(key));
+            }
+        }
+        return List.copyOf(items.values());
+    }
 
-/** Returns all retained events, oldest first. */
+    /** Returns all retained events, oldest first. */
     List<WatchEvent> events() {
         return eventsAfter(Revision.ZERO);
     }

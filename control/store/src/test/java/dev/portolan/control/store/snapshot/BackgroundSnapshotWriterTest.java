@@ -27,14 +27,21 @@ class BackgroundSnapshotWriterTest {
         writer.close();
     }
 
-@Test void closeWaitsForInterruptedWriteToCleanUp() throws IOException {
-var started = new CountDownLatch(1);
-writer.submit(new LogIndex(5), _ -> {started.countDown(); await(new CountDownLatch(1));});
-await(started);
+    @Test
+    void closeWaitsForInterruptedWriteToCleanUp() throws IOException {
+        var started = new CountDownLatch(1);
+        writer.submit(
+                new LogIndex(5),
+                _ -> {
+                    started.countDown();
+                    await(new CountDownLatch(1));
+                });
+        await(started);
 
-writer.close();
+        writer.close();
 
-assertThat(disk.listFiles()).isEmpty();}
+        assertThat(disk.listFiles()).isEmpty();
+    }
 
     @Test
     void submitDoesNotWaitForDisk() {
