@@ -191,19 +191,7 @@ public final class FederationState implements StoreState {
 
     @Override
     public List<StoredObject> list(ResourceType type, Namespace namespace) {
-        List<StoredObject> items = new ArrayList<>();
-        objects.visitFrom(
-                new ResourceKey(type, namespace, ""),
-                (key, object) -> {
-                    boolean inRange =
-                            key.type().equals(type)
-                                    && (namespace.isNone() || key.namespace().equals(namespace));
-                    if (inRange) {
-                        items.add(object);
-                    }
-                    return inRange;
-                });
-        return items;
+        return ObjectScans.list(objects, type, namespace);
     }
 
     @Override
@@ -217,17 +205,7 @@ public final class FederationState implements StoreState {
 
     @Override
     public List<ResourceType> types() {
-        List<ResourceType> types = new ArrayList<>();
-        ResourceType from = new ResourceType("", "");
-        while (true) {
-            var next = objects.ceiling(new ResourceKey(from, Namespace.NONE, ""));
-            if (next.isEmpty()) {
-                return types;
-            }
-            ResourceType type = next.get().getKey().type();
-            types.add(type);
-            from = new ResourceType(type.group(), type.plural() + '\0');
-        }
+        return ObjectScans.types(objects);
     }
 
     @Override
