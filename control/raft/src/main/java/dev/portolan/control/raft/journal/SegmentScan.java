@@ -121,7 +121,7 @@ final class SegmentScan implements AutoCloseable {
         long first = segments.getFirst().base().index() + 1;
         if (snapshot.index() < first - 1) {
             throw LogCorruption.exception(
-                    "the journal in %s begins with entry %d, and the snapshot of what came before is missing or damaged"
+                    "the journal in %s starts at entry %d, and the snapshot of the earlier entries is missing or damaged"
                             .formatted(disk.describe(""), first));
         }
         boolean termMatches = terms.termAt(snapshot.index()) == snapshot.term();

@@ -16,7 +16,6 @@ import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 

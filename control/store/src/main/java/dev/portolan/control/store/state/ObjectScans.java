@@ -1,17 +1,22 @@
 package dev.portolan.control.store.state;
 
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
 import java.util.ArrayList;
 import java.util.List;
-import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceType;
 
 /** Range scans over the stored objects, whose keys sort by type, namespace and name. */
-final class ObjectScans {private ObjectScans() {}
+final class ObjectScans {
+    private ObjectScans() {}
 
-/** Lists a type in one namespace or, for {@link Namespace#NONE}, in all. */
-static List<StoredObject> list(PersistentSortedMap<ResourceKey, StoredObject> objects, ResourceType type, Namespace namespace){
+    /** Lists a type in one namespace or, for {@link Namespace#NONE}, in all. */
+    static List<StoredObject> list(
+            PersistentSortedMap<ResourceKey, StoredObject> objects,
+            ResourceType type,
+            Namespace namespace) {
         List<StoredObject> items = new ArrayList<>();
         objects.visitFrom(
                 new ResourceKey(type, namespace, ""),
@@ -24,10 +29,11 @@ static List<StoredObject> list(PersistentSortedMap<ResourceKey, StoredObject> ob
                     }
                     return inRange;
                 });
-        return items;}
+        return items;
+    }
 
-/** Returns the types that have objects, with one lookup per type. */
-static List<ResourceType> types(PersistentSortedMap<ResourceKey, StoredObject> objects){
+    /** Returns the types that have objects, with one lookup per type. */
+    static List<ResourceType> types(PersistentSortedMap<ResourceKey, StoredObject> objects) {
         List<ResourceType> types = new ArrayList<>();
         ResourceType from = new ResourceType("", "");
         while (true) {
@@ -38,6 +44,6 @@ static List<ResourceType> types(PersistentSortedMap<ResourceKey, StoredObject> o
             ResourceType type = next.get().getKey().type();
             types.add(type);
             from = new ResourceType(type.group(), type.plural() + '\0');
-        }}
-
+        }
+    }
 }
