@@ -1,5 +1,6 @@
 package dev.portolan.dns;
 
+import dev.portolan.dns.server.CorefileReloader;
 import dev.portolan.dns.catalog.CatalogInformer;
 import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.catalog.CatalogSource;
@@ -89,17 +90,7 @@ public final class DnsServer implements AutoCloseable {
             throws IOException {
         CatalogInformer feed = CatalogInformer.start(objects, options.slowStart(), clock);
         try {
-            var services =
-                    new PluginServices(
-                            feed,
-                            options.externalClientLocation(),
-                            registry,
-                            clock,
-                            random,
-                            clusters);
-            CorefileServer server =
-                    CorefileServer.start(
-                            corefile, services, options.dnsPort(), options.host(), options.udp());
+            CorefileServer server = CorefileServer.start(corefile, BuiltInDnsPlugins.ordered(feed, options.externalClientLocation(), clusters), new PluginServices(registry, clock, random), options.dnsPort(), options.host(), options.udp());
             registerGauges(registry, feed, server);
             return new DnsServer(
                     server, feed, CorefileReloader.start(corefile, server, registry, random));
@@ -116,12 +107,11 @@ public final class DnsServer implements AutoCloseable {
     public static List<CorefileProblem> check(Corefile corefile, DnsOptions options) {
         var services =
                 new PluginServices(
-                        Optional::empty,
-                        options.externalClientLocation(),
+                        
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         () -> Instant.EPOCH,
                         new SplittableRandom(1));
-        return CorefileServer.check(corefile, services, options.dnsPort());
+        return CorefileServer.check(corefile, BuiltInDnsPlugins.withoutSources(), services, options.dnsPort());
     }
 
     /**

@@ -66,13 +66,11 @@ public class AnswerBenchmark {
         ServerBlock block = Corefile.parse(SyntheticServices.COREFILE).blocks().getFirst();
         PluginServices services =
                 new PluginServices(
-                        feed,
-                        ClientLocation.anywhere(),
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         () -> Instant.EPOCH,
                         new SplittableRandom(1));
         plugin =
-                new PortolanSetup("portolan")
+                new PortolanSetup("portolan", feed, ClientLocation.anywhere())
                         .setUp(
                                 new SetupInput(
                                         block.named("portolan"),

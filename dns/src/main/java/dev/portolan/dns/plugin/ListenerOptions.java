@@ -1,6 +1,6 @@
 package dev.portolan.dns.plugin;
 
-import dev.portolan.dns.plugin.tls.ReloadingTlsConfig;
+import dev.portolan.dns.tls.ReloadingTlsConfig;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,35 +1,8 @@
 package dev.portolan.dns.plugin;
 
-import dev.portolan.discovery.client.ClientLocation;
-import dev.portolan.dns.catalog.CatalogSource;
-import dev.portolan.dns.kubernetes.KubernetesSource;
-
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-
-import java.time.InstantSource;
 import java.util.random.RandomGenerator;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.InstantSource;
 
-/**
- * The process-wide dependencies that are available to plugins.
- *
- * @param externalClientLocation the location assumed for clients outside the networks of all member
- *     clusters
- * @param kubernetes the source of objects for the {@code kubernetes} plugin
- */
-public record PluginServices(
-        CatalogSource catalog,
-        ClientLocation externalClientLocation,
-        PrometheusMeterRegistry registry,
-        InstantSource clock,
-        RandomGenerator random,
-        KubernetesSource kubernetes) {
-    /** Creates an instance without access to a Kubernetes cluster. */
-    public PluginServices(
-            CatalogSource catalog,
-            ClientLocation externalClientLocation,
-            PrometheusMeterRegistry registry,
-            InstantSource clock,
-            RandomGenerator random) {
-        this(catalog, externalClientLocation, registry, clock, random, KubernetesSource.NONE);
-    }
-}
+/** The process-wide dependencies that the server and all plugins share. A plugin that needs more receives it through the constructor of its {@link PluginSetup}. */
+public record PluginServices(PrometheusMeterRegistry registry, InstantSource clock, RandomGenerator random) {}

@@ -1,8 +1,4 @@
-/**
- * The plugin API and the utilities that plugins share. Each plugin has a subpackage with its
- * implementation, its setup and a manual page. {@link dev.portolan.dns.plugin.BuiltInDnsPlugins}
- * lists all plugins in chain order.
- */
+/** The plugin API and the utilities that plugins share. The plugins are subpackages in the module {@code dns/plugins}. */
 @NullMarked
 package dev.portolan.dns.plugin;
 

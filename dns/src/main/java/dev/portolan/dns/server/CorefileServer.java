@@ -1,5 +1,7 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.PluginSetup;
+
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.corefile.CorefileProblem;
@@ -26,7 +28,8 @@ import java.util.function.Supplier;
 public final class CorefileServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CorefileServer.class);
 
-    private final PluginServices services;
+    private final List<PluginSetup> setups;
+private final PluginServices services;
     private final int dnsPort;
     private final String defaultHost;
     private final ListenerSet listeners;
@@ -35,9 +38,9 @@ public final class CorefileServer implements AutoCloseable {
     private ServerContext context;
 
     private CorefileServer(
-            PluginServices services, int dnsPort, String defaultHost, UdpSettings udp)
+            List<PluginSetup> setups, PluginServices services, int dnsPort, String defaultHost, UdpSettings udp)
             throws IOException {
-        this.services = services;
+        this.setups = List.copyOf(setups); this.services = services;
         this.dnsPort = dnsPort;
         this.defaultHost = defaultHost;
         this.listeners = new ListenerSet(services, udp);
@@ -48,17 +51,20 @@ public final class CorefileServer implements AutoCloseable {
     /**
      * Starts to serve a Corefile.
      *
+ * @param setups the available plugins, in chain order
+ * @param dnsPort the port for server block keys that have none
+ * @param defaultHost the listen address for blocks without {@code bind}; empty for all addresses
      * @throws CorefileException with all errors in the Corefile
      * @throws IOException if an address cannot be bound
      */
     public static CorefileServer start(
             Corefile corefile,
-            PluginServices services,
+            List<PluginSetup> setups, PluginServices services,
             int dnsPort,
             String defaultHost,
             UdpSettings udp)
             throws IOException {
-        var server = new CorefileServer(services, dnsPort, defaultHost, udp);
+        var server = new CorefileServer(setups, services, dnsPort, defaultHost, udp);
         try {
             server.reload(corefile);
         } catch (IOException | RuntimeException e) {
@@ -73,9 +79,9 @@ public final class CorefileServer implements AutoCloseable {
      * valid.
      */
     public static List<CorefileProblem> check(
-            Corefile corefile, PluginServices services, int dnsPort) {
+            Corefile corefile, List<PluginSetup> setups, PluginServices services, int dnsPort) {
         try {
-            ServerPlanner.plan(corefile, services, dnsPort, "");
+            ServerPlanner.plan(corefile, setups, services, dnsPort, "");
             return List.of();
         } catch (CorefileException e) {
             return e.problems();
@@ -90,7 +96,7 @@ public final class CorefileServer implements AutoCloseable {
      * @throws IOException if an address cannot be bound
      */
     public synchronized void reload(Corefile corefile) throws IOException {
-        ServerPlan plan = ServerPlanner.plan(corefile, services, dnsPort, defaultHost);
+        ServerPlan plan = ServerPlanner.plan(corefile, setups, services, dnsPort, defaultHost);
         boolean sameEndpoints = endpointKeys(plan.context()).equals(endpointKeys(context));
         HttpEndpointServer previous = endpointServer;
         if (!sameEndpoints) {

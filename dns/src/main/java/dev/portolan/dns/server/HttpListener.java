@@ -2,8 +2,8 @@ package dev.portolan.dns.server;
 
 import dev.portolan.dns.plugin.HttpLimits;
 import dev.portolan.dns.plugin.ListenerOptions;
-import dev.portolan.dns.plugin.tls.DnsTlsCredentials;
-import dev.portolan.dns.plugin.tls.ReloadingTlsConfig;
+import dev.portolan.dns.tls.DnsTlsCredentials;
+import dev.portolan.dns.tls.ReloadingTlsConfig;
 
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

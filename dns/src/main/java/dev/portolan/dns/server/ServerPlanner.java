@@ -1,5 +1,8 @@
 package dev.portolan.dns.server;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
+
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.corefile.CorefileProblem;
@@ -8,7 +11,7 @@ import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.KnownDirectives;
 import dev.portolan.dns.corefile.ServerBlock;
 import dev.portolan.dns.corefile.ServerKey;
-import dev.portolan.dns.plugin.BuiltInDnsPlugins;
+import dev.portolan.dns.BuiltInDnsPlugins;
 import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginServices;
@@ -32,7 +35,11 @@ import java.util.function.UnaryOperator;
  * errors instead of stopping at the first.
  */
 final class ServerPlanner {
-    private final PluginServices services;
+/** Advice for users of unsupported directives, by directive name. */
+private static final Map<String, String> ALTERNATIVES = Map.of("on", "use your service manager to run commands at startup or shutdown");
+
+    private final List<PluginSetup> setups;
+private final PluginServices services;
     private final int dnsPort;
     private final String defaultHost;
     private final List<CorefileProblem> problems = new ArrayList<>();
@@ -42,8 +49,8 @@ final class ServerPlanner {
     private final ZoneConflicts zoneConflicts = new ZoneConflicts();
     private final Map<ListenAddress, ListenerOptions> listenerOptions = new HashMap<>();
 
-    private ServerPlanner(PluginServices services, int dnsPort, String defaultHost) {
-        this.services = services;
+    private ServerPlanner(List<PluginSetup> setups, PluginServices services, int dnsPort, String defaultHost) {
+        this.setups = List.copyOf(setups); this.services = services;
         this.dnsPort = dnsPort;
         this.defaultHost = defaultHost;
     }
@@ -51,14 +58,15 @@ final class ServerPlanner {
     /**
      * Builds the plan without opening sockets.
      *
-     * @param dnsPort the port for keys that have none
+     * @param setups the available plugins, in chain order
+ * @param dnsPort the port for keys that have none
      * @param defaultHost the listen address for blocks without {@code bind}; empty for all
      *     addresses
      * @throws CorefileException with the errors of all directives
      */
     static ServerPlan plan(
-            Corefile corefile, PluginServices services, int dnsPort, String defaultHost) {
-        var planner = new ServerPlanner(services, dnsPort, defaultHost);
+            Corefile corefile, List<PluginSetup> setups, PluginServices services, int dnsPort, String defaultHost) {
+        var planner = new ServerPlanner(setups, services, dnsPort, defaultHost);
         planner.context.setCorefileDigest(corefile::digest);
         corefile.blocks().forEach(planner::addBlock);
         if (!planner.problems.isEmpty()) {
@@ -180,35 +188,29 @@ final class ServerPlanner {
 
     private List<Plugin> setUpPlugins(ServerBlock definition, List<DomainName> zones) {
         List<Plugin> plugins = new ArrayList<>();
-        for (String name : KnownDirectives.ORDER) {
-            List<Directive> directives = definition.named(name);
-            if (!directives.isEmpty()) {
-                setUpPlugin(name, directives, zones).ifPresent(plugins::add);
-            }
-        }
-        return plugins;
-    }
+        Set<String> unsupported = new LinkedHashSet<>(definition.directives().keySet());
+for (PluginSetup setup : setups) {
+if (unsupported.remove(setup.name())) { setUpPlugin(setup, definition.named(setup.name()), zones).ifPresent(plugins::add); }
+}
+unsupported.forEach(name -> rejectUnsupported(name, definition));
+return plugins;
+}
 
-    private Optional<Plugin> setUpPlugin(
-            String name, List<Directive> directives, List<DomainName> zones) {
-        Optional<PluginSetup> setup = BuiltInDnsPlugins.find(name);
-        if (setup.isEmpty()) {
-            problems.addAll(
-                    directives
-                            .getFirst()
-                            .error(BuiltInDnsPlugins.unsupportedMessage(name))
-                            .problems());
-            return Optional.empty();
-        }
-        try {
-            return setup.get().setUp(new SetupInput(directives, zones, services, context));
+private void rejectUnsupported(String name, ServerBlock definition) {
+String advice = ALTERNATIVES.containsKey(name) ? ": " + ALTERNATIVES.get(name) : "";
+String message = "plugin/" + name + ": not available in Portolan" + advice;
+problems.addAll(definition.named(name).getFirst().error(message).problems());
+}
+
+private Optional<Plugin> setUpPlugin(PluginSetup setup, List<Directive> directives, List<DomainName> zones) {
+try { return setup.setUp(new SetupInput(directives, zones, services, context));
         } catch (CorefileException e) {
             for (CorefileProblem problem : e.problems()) {
                 problems.add(
                         new CorefileProblem(
                                 problem.file(),
                                 problem.line(),
-                                "plugin/" + name + ": " + withoutPrefix(problem.message())));
+                                "plugin/" + setup.name() + ": " + withoutPrefix(problem.message())));
             }
             return Optional.empty();
         }

@@ -1,6 +1,6 @@
 package dev.portolan.dns.upstream;
 
-import dev.portolan.dns.plugin.tls.PemFiles;
+import dev.portolan.dns.tls.PemFiles;
 
 import java.io.IOException;
 import java.nio.file.Path;

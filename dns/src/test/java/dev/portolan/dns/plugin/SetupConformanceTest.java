@@ -1,5 +1,8 @@
 package dev.portolan.dns.plugin;
 
+import dev.portolan.dns.fixture.CorefilePlugins;
+
+import dev.portolan.dns.BuiltInDnsPlugins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -49,7 +52,7 @@ class SetupConformanceTest {
                         "corefile-cases.json",
                         node ->
                                 node.path("kind").asText().equals("plugin-setup")
-                                        && BuiltInDnsPlugins.find(node.path("plugin").asText())
+                                        && CorefilePlugins.find(node.path("plugin").asText())
                                                 .isPresent())
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))

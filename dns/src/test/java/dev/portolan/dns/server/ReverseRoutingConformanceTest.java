@@ -1,5 +1,7 @@
 package dev.portolan.dns.server;
 
+import java.util.List;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -57,8 +59,8 @@ class ReverseRoutingConformanceTest {
                 IpLiteral.parse(address)
                         .map(ReverseZones::nameOf)
                         .orElseGet(() -> DomainName.parse(address));
-        Corefile corefile = Corefile.parse(KEYS.get(test) + " {\nwhoami\n}\n");
-        ServerPlan plan = ServerPlanner.plan(corefile, services(), 53, "");
+        Corefile corefile = Corefile.parse(KEYS.get(test) + " {\n}\n");
+        ServerPlan plan = ServerPlanner.plan(corefile, List.of(), services(), 53, "");
         Query query = Query.of(name, RecordType.PTR);
 
         boolean served =
@@ -78,8 +80,6 @@ class ReverseRoutingConformanceTest {
 
     static PluginServices services() {
         return new PluginServices(
-                Optional::empty,
-                new ClientLocation.Outside(Optional.empty()),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 () -> Instant.EPOCH,
                 new SplittableRandom(1));

@@ -1,5 +1,10 @@
 package dev.portolan.dns.server;
 
+import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.corefile.Directive;
+import dev.portolan.dns.plugin.PluginSetup;
+import dev.portolan.dns.plugin.SetupInput;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -122,7 +127,7 @@ class ServedAddressesConformanceTest {
             for (JsonNode host : config.path("ListenHosts")) {
                 corefile.append(host.asText().isEmpty() ? "" : "bind " + host.asText() + "\n");
             }
-            corefile.append("whoami\n}\n");
+            corefile.append("}\n");
         }
         List<String> expected = new ArrayList<>();
         testCase.json().path("expected").forEach(address -> expected.add(address.asText()));
@@ -130,7 +135,7 @@ class ServedAddressesConformanceTest {
         ServerPlan plan =
                 ServerPlanner.plan(
                         Corefile.parse(corefile.toString()),
-                        ReverseRoutingConformanceTest.services(),
+                        List.of(new FakeBindSetup()), ReverseRoutingConformanceTest.services(),
                         53,
                         "");
 
@@ -145,7 +150,15 @@ class ServedAddressesConformanceTest {
         ConformanceCases.report("served-addresses", PASSED.get(), 0);
     }
 
-    record Case(JsonNode json) {
+    private static final class FakeBindSetup implements PluginSetup {
+@Override public String name() { return "bind"; }
+
+@Override public Optional<Plugin> setUp(SetupInput input) {
+input.context().bind(input.directives().stream().map(Directive::singleArg).toList());
+return Optional.empty(); }
+}
+
+record Case(JsonNode json) {
         @Override
         public String toString() {
             return json.path("id").asText();

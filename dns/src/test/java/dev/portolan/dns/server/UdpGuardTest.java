@@ -137,8 +137,6 @@ class UdpGuardTest {
 
     private PluginServices services() {
         return new PluginServices(
-                Optional::empty,
-                new ClientLocation.Outside(Optional.empty()),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 () -> now,
                 new SplittableRandom(1));

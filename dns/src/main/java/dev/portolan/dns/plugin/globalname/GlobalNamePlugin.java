@@ -1,5 +1,8 @@
 package dev.portolan.dns.plugin.globalname;
 
+import dev.portolan.dns.catalog.CatalogSource;
+import java.util.random.RandomGenerator;
+
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.discovery.client.ClientLocation;
@@ -10,7 +13,7 @@ import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.StaleAnswer;
+import dev.portolan.dns.catalog.StaleAnswer;
 import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.ClientSubnet;
 import dev.portolan.dns.wire.DomainName;
@@ -61,13 +64,15 @@ final class GlobalNamePlugin implements Plugin {
     private static final String CONTINENT_LABEL = "geoip/continent/code";
 
     private final Settings settings;
-    private final PluginServices services;
+    private final CatalogSource catalogSource;
+private final ClientLocation externalClientLocation;
+private final RandomGenerator random;
     private final AtomicBoolean warnedAboutMissingGeoIp = new AtomicBoolean();
     private volatile GlobalZone cachedZone;
 
-    GlobalNamePlugin(Settings settings, PluginServices services) {
+    GlobalNamePlugin(Settings settings, CatalogSource catalogSource, ClientLocation externalClientLocation, RandomGenerator random) {
         this.settings = settings;
-        this.services = services;
+        this.catalogSource = catalogSource; this.externalClientLocation = externalClientLocation;this.random = random;
         this.cachedZone = new GlobalZone(ServiceCatalog.EMPTY, settings.nameServers());
     }
 
@@ -86,7 +91,7 @@ final class GlobalNamePlugin implements Plugin {
         if (zone.isEmpty()) {
             return next.handle(request);
         }
-        Optional<ServiceCatalog> catalog = services.catalog().current();
+        Optional<ServiceCatalog> catalog = catalogSource.current();
         if (catalog.isEmpty()) {
             return Reply.failure(
                     ResponseCode.SERVFAIL,
@@ -109,7 +114,7 @@ final class GlobalNamePlugin implements Plugin {
                 reply.isPresent()
                         ? followCname(reply.get(), request)
                         : zoneData.answerMissingName(query, zone.get()),
-                services.catalog());
+                catalogSource);
     }
 
     private Optional<Reply> lookUp(GlobalZone zoneData, DomainName zone, Request request) {
@@ -147,7 +152,7 @@ final class GlobalNamePlugin implements Plugin {
     private RoutingPreference preference() {
         return new RoutingPreference(
                 settings.spillPercent(),
-                services.random().nextInt(RoutingPreference.LAST_SLOT + 1));
+                random.nextInt(RoutingPreference.LAST_SLOT + 1));
     }
 
     private Reply answerAddresses(
@@ -159,7 +164,7 @@ final class GlobalNamePlugin implements Plugin {
                 zoneData.catalog()
                         .locate(client)
                         .map(ClientNetworks.Match::location)
-                        .orElse(services.externalClientLocation());
+                        .orElse(externalClientLocation);
         List<ResourceRecord> answers = new ArrayList<>();
         for (String address :
                 GlobalNameBalancer.addresses(
@@ -167,7 +172,7 @@ final class GlobalNamePlugin implements Plugin {
                         zoneData.catalog().candidates(name, location, preference()),
                         client,
                         geoLocation(request, name.spec()),
-                        services.random())) {
+                        random)) {
             // A load balancer may have a host name instead of an address.
             Cidr.parseAddress(address)
                     .filter(bytes -> bytes.length == (type == RecordType.A ? 4 : 16))

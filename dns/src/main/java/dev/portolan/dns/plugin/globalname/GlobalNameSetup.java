@@ -1,5 +1,8 @@
 package dev.portolan.dns.plugin.globalname;
 
+import dev.portolan.dns.catalog.CatalogSource;
+import dev.portolan.discovery.client.ClientLocation;
+
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
@@ -22,8 +25,17 @@ public final class GlobalNameSetup implements PluginSetup {
 
     private static final int SPILL_DISABLED = 101;
 
-    @Override
-    public String name() {
+    private final CatalogSource catalog;
+private final ClientLocation externalClientLocation;
+
+/**
+ * Creates the setup.
+ *
+ * @param externalClientLocation the location assumed for clients outside all member clusters
+ */
+public GlobalNameSetup(CatalogSource catalog, ClientLocation externalClientLocation) {this.catalog = catalog; this.externalClientLocation = externalClientLocation;}
+
+@Override public String name() {
         return NAME;
     }
 
@@ -47,7 +59,6 @@ public final class GlobalNameSetup implements PluginSetup {
             }
         }
         input.context().markFederated();
-        var catalog = input.services().catalog();
         input.context().readyWhen(name(), () -> catalog.current().isPresent());
         return Optional.of(
                 new GlobalNamePlugin(
@@ -56,7 +67,7 @@ public final class GlobalNameSetup implements PluginSetup {
                                 nameServers,
                                 spillPercent,
                                 fallthrough),
-                        input.services()));
+                        catalog, externalClientLocation, input.services().random()));
     }
 
     /** Parses {@code ns NAME [ADDRESS...]}. */

@@ -26,8 +26,11 @@ import java.util.Optional;
 public final class KubernetesSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(KubernetesSetup.class);
 
-    @Override
-    public String name() {
+    private final KubernetesSource source;
+
+public KubernetesSetup(KubernetesSource source) { this.source = source; }
+
+@Override public String name() {
         return "kubernetes";
     }
 
@@ -47,7 +50,6 @@ public final class KubernetesSetup implements PluginSetup {
         var updater = new ClusterIndexUpdater(input.services().clock());
         var localAddresses = LocalAddresses.of(input.context().bindAddresses());
         var cluster = new ServedCluster(options.dnsSettings(), updater, localAddresses);
-        KubernetesSource source = input.services().kubernetes();
         var listener = new ProgrammingLatencyRecorder(updater, input.services());
         Duration startupTimeout = options.startupTimeout();
         ServerContext parts = input.context();

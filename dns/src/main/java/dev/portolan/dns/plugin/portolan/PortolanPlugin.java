@@ -7,7 +7,7 @@ import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.plugin.StaleAnswer;
+import dev.portolan.dns.catalog.StaleAnswer;
 import dev.portolan.dns.plugin.file.ZoneTransferResponder;
 import dev.portolan.dns.plugin.strict.StrictServiceResolver;
 import dev.portolan.dns.wire.ClientSubnet;

@@ -1,5 +1,8 @@
 package dev.portolan.dns.plugin.portolan;
 
+import dev.portolan.dns.catalog.CatalogSource;
+import dev.portolan.discovery.client.ClientLocation;
+
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.dns.corefile.CorefileToken;
@@ -25,14 +28,17 @@ public final class PortolanSetup implements PluginSetup {
     private static final int MAX_TTL_SECONDS = 3600;
 
     private final String name;
+private final CatalogSource catalog;
+private final ClientLocation externalClientLocation;
+
 
     /**
      * Creates the setup for one of the two directive names.
      *
      * @param name {@code portolan} or {@code multicluster}
-     */
-    public PortolanSetup(String name) {
-        this.name = name;
+      * @param externalClientLocation the location assumed for clients outside all member clusters
+*/
+public PortolanSetup(String name, CatalogSource catalog, ClientLocation externalClientLocation) { this.name = name;this.catalog = catalog; this.externalClientLocation = externalClientLocation;
     }
 
     @Override
@@ -94,7 +100,6 @@ public final class PortolanSetup implements PluginSetup {
                         input.rules(),
                         LocalAddresses.of(input.context().bindAddresses()));
         input.context().markFederated();
-        var catalog = input.services().catalog();
         input.context().readyWhen(name, () -> catalog.current().isPresent());
         List<DomainName> transferableZones =
                 zones.stream().filter(zone -> !PortolanPluginSettings.isReverse(zone)).toList();
@@ -107,7 +112,7 @@ public final class PortolanSetup implements PluginSetup {
                         name,
                         settings,
                         catalog,
-                        input.services().externalClientLocation(),
+                        externalClientLocation,
                         input.services().random()));
     }
 

@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.tls;
 
+import dev.portolan.dns.tls.TlsClientAuthMode;
+import dev.portolan.dns.tls.ReloadingTlsConfig;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;

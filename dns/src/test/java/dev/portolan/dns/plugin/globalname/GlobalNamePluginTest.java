@@ -148,13 +148,6 @@ final class GlobalNamePluginTest {
 
     private Reply resolve(String name, int type, String client) {
         ServiceCatalog catalog = builder.build(new Revision(revision));
-        var services =
-                new PluginServices(
-                        () -> Optional.of(catalog),
-                        ClientLocation.anywhere(),
-                        new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
-                        () -> Instant.EPOCH,
-                        new Random(1));
         var plugin =
                 new GlobalNamePlugin(
                         new GlobalNamePlugin.Settings(
@@ -164,8 +157,7 @@ final class GlobalNamePluginTest {
                                                 DomainName.parse("ns1.example.org."),
                                                 List.of(new byte[] {(byte) 192, 0, 2, 53}))),
                                 101,
-                                fallthrough),
-                        services);
+                                fallthrough), () -> Optional.of(catalog), ClientLocation.anywhere(), new Random(1));
         var server =
                 new Request.InternalResolver() {
                     @Override

@@ -1,5 +1,8 @@
 package dev.portolan.dns.plugin.portolan;
 
+import java.util.Optional;
+import dev.portolan.discovery.client.ClientLocation;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,7 +61,7 @@ class PortolanSetupTest {
 
     private static Plugin setUp(String line) {
         return PluginSetupRunner.plugin(
-                new PortolanSetup("portolan"),
+                new PortolanSetup("portolan", Optional::empty, ClientLocation.anywhere()),
                 "portolan clusterset.local {\n" + line + "\n}",
                 () -> Instant.EPOCH,
                 new ServerContext());

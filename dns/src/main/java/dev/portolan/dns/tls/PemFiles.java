@@ -1,4 +1,4 @@
-package dev.portolan.dns.plugin.tls;
+package dev.portolan.dns.tls;
 
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.net.PemException;

@@ -1,5 +1,7 @@
-package dev.portolan.dns.server;
+package dev.portolan.dns;
 
+import dev.portolan.dns.server.UdpSettings;
+import dev.portolan.dns.server.CorefileServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.discovery.client.ClientLocation;
@@ -37,14 +39,12 @@ class CorefileServerIT {
     void start() throws IOException {
         var services =
                 new PluginServices(
-                        Optional::empty,
-                        new ClientLocation.Outside(Optional.empty()),
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         () -> Instant.EPOCH,
                         new SplittableRandom(1));
         server =
                 CorefileServer.start(
-                        corefile("whoami"), services, 0, "127.0.0.1", UdpSettings.DEFAULT);
+                        corefile("whoami"), BuiltInDnsPlugins.withoutSources(), services, 0, "127.0.0.1", UdpSettings.DEFAULT);
     }
 
     @AfterEach

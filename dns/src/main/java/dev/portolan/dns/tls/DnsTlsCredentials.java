@@ -1,4 +1,4 @@
-package dev.portolan.dns.plugin.tls;
+package dev.portolan.dns.tls;
 
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;

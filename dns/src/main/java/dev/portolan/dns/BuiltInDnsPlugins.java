@@ -1,5 +1,10 @@
-package dev.portolan.dns.plugin;
+package dev.portolan.dns;
 
+import dev.portolan.dns.catalog.CatalogSource;
+import dev.portolan.dns.kubernetes.KubernetesSource;
+import dev.portolan.discovery.client.ClientLocation;
+
+import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.acl.AclSetup;
 import dev.portolan.dns.plugin.any.AnySetup;
 import dev.portolan.dns.plugin.auto.AutoSetup;
@@ -60,12 +65,21 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The available plugins, in CoreDNS's chain order. To add one, create its package and list its
- * setup here, at its position in {@link dev.portolan.dns.corefile.KnownDirectives#ORDER}.
+ * The built-in plugins, in the chain order of CoreDNS 1.14.7 ({@code plugin.cfg}). {@code multicluster}, {@code portolan} and {@code globalname} take the position of CoreDNS's external multicluster plugin. {@code strict} precedes all plugins that it affects.
  */
 public final class BuiltInDnsPlugins {
-    public static final List<PluginSetup> ORDERED =
-            List.of(
+private BuiltInDnsPlugins() {}
+
+/** Returns the plugins without a service catalog or a Kubernetes cluster, which is enough to validate a Corefile. */
+public static List<PluginSetup> withoutSources() { return ordered(Optional::empty, ClientLocation.anywhere(), KubernetesSource.NONE); }
+
+/**
+ * Returns the plugins in the order in which a query passes through them.
+ *
+ * @param externalClientLocation the location assumed for clients outside the networks of all member clusters
+ */
+public static List<PluginSetup> ordered(CatalogSource catalog, ClientLocation externalClientLocation, KubernetesSource kubernetes) {
+return List.of(
                     new StrictSetup(),
                     new RootSetup(),
                     new MetadataSetup(),
@@ -105,10 +119,10 @@ public final class BuiltInDnsPlugins {
                     new TransferSetup(),
                     new HostsSetup(),
                     new K8sExternalSetup(),
-                    new KubernetesSetup(),
-                    new PortolanSetup("multicluster"),
-                    new PortolanSetup("portolan"),
-                    new GlobalNameSetup(),
+                    new KubernetesSetup(kubernetes),
+                    new PortolanSetup("multicluster", catalog, externalClientLocation),
+                    new PortolanSetup("portolan", catalog, externalClientLocation),
+                    new GlobalNameSetup(catalog, externalClientLocation),
                     new FileSetup(),
                     new AutoSetup(),
                     new SecondarySetup(),
@@ -120,26 +134,5 @@ public final class BuiltInDnsPlugins {
                     new SignSetup(),
                     new ViewSetup());
 
-    private static final Map<String, PluginSetup> BY_NAME =
-            ORDERED.stream()
-                    .collect(Collectors.toUnmodifiableMap(PluginSetup::name, Function.identity()));
-
-    /** Advice for users of unsupported directives, by directive name. */
-    private static final Map<String, String> ALTERNATIVES =
-            Map.of("on", "use your service manager to run commands at startup or shutdown");
-
-    private BuiltInDnsPlugins() {}
-
-    public static Optional<PluginSetup> find(String name) {
-        return Optional.ofNullable(BY_NAME.get(name));
-    }
-
-    /** Returns the error message for a CoreDNS directive that Portolan does not support. */
-    public static String unsupportedMessage(String name) {
-        String alternative = ALTERNATIVES.get(name);
-        return "plugin/"
-                + name
-                + ": not available in Portolan"
-                + (alternative == null ? "" : ": " + alternative);
     }
 }

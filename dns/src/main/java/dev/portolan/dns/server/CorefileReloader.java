@@ -1,9 +1,8 @@
-package dev.portolan.dns;
+package dev.portolan.dns.server;
 
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.plugin.ServerContext.ReloadSchedule;
-import dev.portolan.dns.server.CorefileServer;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -22,7 +21,7 @@ import java.util.random.RandomGenerator;
  * files and variables. If the new Corefile is invalid, the error is logged and the old
  * configuration stays active.
  */
-final class CorefileReloader implements AutoCloseable {
+public final class CorefileReloader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CorefileReloader.class);
 
     private final Path path;
@@ -53,7 +52,7 @@ final class CorefileReloader implements AutoCloseable {
      * Starts polling. Returns empty if the Corefile did not come from a file or has no {@code
      * reload} directive.
      */
-    static Optional<CorefileReloader> start(
+    public static Optional<CorefileReloader> start(
             Corefile corefile,
             CorefileServer server,
             MeterRegistry registry,

@@ -1,5 +1,7 @@
-package dev.portolan.dns.server;
+package dev.portolan.dns;
 
+import dev.portolan.dns.server.UdpSettings;
+import dev.portolan.dns.server.CorefileServer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -69,9 +71,7 @@ class ResponseCacheIT {
                                 }
                                 """
                                         .formatted(directory)),
-                        new PluginServices(
-                                Optional::empty,
-                                new ClientLocation.Outside(Optional.empty()),
+                        BuiltInDnsPlugins.withoutSources(), new PluginServices(
                                 registry,
                                 () -> Instant.EPOCH,
                                 new SplittableRandom(1)),

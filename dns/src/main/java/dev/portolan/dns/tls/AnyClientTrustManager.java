@@ -1,4 +1,4 @@
-package dev.portolan.dns.plugin.tls;
+package dev.portolan.dns.tls;
 
 import java.net.Socket;
 import java.security.cert.X509Certificate;

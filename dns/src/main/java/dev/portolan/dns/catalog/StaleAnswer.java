@@ -1,6 +1,5 @@
-package dev.portolan.dns.plugin;
+package dev.portolan.dns.catalog;
 
-import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;

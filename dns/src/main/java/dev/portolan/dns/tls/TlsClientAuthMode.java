@@ -1,4 +1,4 @@
-package dev.portolan.dns.plugin.tls;
+package dev.portolan.dns.tls;
 
 import java.util.Locale;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public enum TlsClientAuthMode {
     }
 
     /** Returns the mode for a Corefile keyword, or empty if it is unknown. */
-    static Optional<TlsClientAuthMode> find(String keyword) {
+    public static Optional<TlsClientAuthMode> find(String keyword) {
         for (TlsClientAuthMode mode : values()) {
             if (mode.name().toLowerCase(Locale.ROOT).equals(keyword)) {
                 return Optional.of(mode);

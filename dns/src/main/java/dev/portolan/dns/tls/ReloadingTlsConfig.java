@@ -1,4 +1,4 @@
-package dev.portolan.dns.plugin.tls;
+package dev.portolan.dns.tls;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +53,7 @@ public final class ReloadingTlsConfig {
      * @param files the certificate, the key and, optionally, the CA file for client certificates
      * @throws IOException with the name of the unusable file
      */
-    static ReloadingTlsConfig load(List<Path> files, TlsClientAuthMode clientAuth)
+    public static ReloadingTlsConfig load(List<Path> files, TlsClientAuthMode clientAuth)
             throws IOException {
         return new ReloadingTlsConfig(files, clientAuth);
     }

@@ -1,5 +1,8 @@
-package dev.portolan.dns.server;
+package dev.portolan.dns;
 
+import dev.portolan.dns.server.UdpSettings;
+import dev.portolan.dns.server.ListenAddress;
+import dev.portolan.dns.server.CorefileServer;
 import static dev.portolan.dns.fixture.DnsTcpClient.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,9 +80,7 @@ class ReloadIT {
         server =
                 CorefileServer.start(
                         corefile(1, ""),
-                        new PluginServices(
-                                Optional::empty,
-                                new ClientLocation.Outside(Optional.empty()),
+                        BuiltInDnsPlugins.withoutSources(), new PluginServices(
                                 registry,
                                 () -> Instant.EPOCH,
                                 new SplittableRandom(1)),
