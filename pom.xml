@@ -26,7 +26,8 @@
   <modules>
     <module>model</module>
     <module>discovery</module>
-    <module>dns</module>
+    <module>dns/server</module>
+    <module>dns/plugins</module>
     <module>replication</module>
     <module>control/raft</module>
     <module>control/store</module>
@@ -168,7 +169,18 @@
       </dependency>
       <dependency>
         <groupId>dev.portolan</groupId>
-        <artifactId>portolan-dns</artifactId>
+        <artifactId>portolan-dns-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-dns-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-dns-plugins</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -33,7 +33,11 @@
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
-      <artifactId>portolan-dns</artifactId>
+      <artifactId>portolan-dns-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-dns-plugins</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>

@@ -8,11 +8,12 @@
     <groupId>dev.portolan</groupId>
     <artifactId>portolan</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>portolan-dns</artifactId>
-  <name>Portolan :: dns</name>
-  <description>A CoreDNS-compatible name server: wire, Corefile, plugin chain.</description>
+  <artifactId>portolan-dns-plugins</artifactId>
+  <name>Portolan :: dns :: plugins</name>
+  <description>The built-in DNS plugins and the server assembled from them.</description>
 
   <dependencies>
     <dependency>
@@ -24,11 +25,15 @@
       <artifactId>portolan-discovery</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-dns-server</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
-      <!-- regular expressions as Go, and so a Corefile, has them -->
+      <!-- Corefiles use Go's regular expression syntax. -->
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
     </dependency>
@@ -69,35 +74,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-buffer</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-common</artifactId>
-    </dependency>
-    <dependency>
-      <!-- OpenSSL's way of TLS for the JDK's interfaces -->
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-classes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>
@@ -110,24 +86,18 @@
       <artifactId>vertx-grpc-common</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-grpc-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.portolan</groupId>
       <artifactId>portolan-model</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-dns-server</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -147,13 +117,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- reads spans as a Zipkin server does -->
+      <!-- Decodes spans like a Zipkin server. -->
       <groupId>io.zipkin.zipkin2</groupId>
       <artifactId>zipkin</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- the plugin debug changes its level -->
+      <!-- The debug plugin changes the log level. -->
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <optional>true</optional>
