@@ -292,6 +292,22 @@ class ArchitectureTest {
     }
 
     @Test
+    void dnsServerImportsNoPlugin() {
+        String[] server =
+                Stream.of("corefile", "plugin", "server", "socket", "tls", "wire", "zone")
+                        .map(name -> "dev.portolan.dns." + name)
+                        .toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAnyPackage(server)
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage(packagesOf("dns")).and(not(resideInAnyPackage(server))))
+                .because("the server receives its plugins as an ordered list")
+                .check(CLASSES);
+    }
+
+    @Test
     void noPackageHasACatchAllName() {
         noClasses()
                 .should()
