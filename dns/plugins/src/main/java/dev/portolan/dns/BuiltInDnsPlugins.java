@@ -1,9 +1,8 @@
 package dev.portolan.dns;
 
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.kubernetes.KubernetesSource;
-import dev.portolan.discovery.client.ClientLocation;
-
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.acl.AclSetup;
 import dev.portolan.dns.plugin.any.AnySetup;
@@ -59,80 +58,87 @@ import dev.portolan.dns.plugin.view.ViewSetup;
 import dev.portolan.dns.plugin.whoami.WhoamiSetup;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
- * The built-in plugins, in the chain order of CoreDNS 1.14.7 ({@code plugin.cfg}). {@code multicluster}, {@code portolan} and {@code globalname} take the position of CoreDNS's external multicluster plugin. {@code strict} precedes all plugins that it affects.
+ * The built-in plugins, in the chain order of CoreDNS 1.14.7 ({@code plugin.cfg}). {@code
+ * multicluster}, {@code portolan} and {@code globalname} take the position of CoreDNS's external
+ * multicluster plugin. {@code strict} precedes all plugins that it affects.
  */
 public final class BuiltInDnsPlugins {
-private BuiltInDnsPlugins() {}
+    private BuiltInDnsPlugins() {}
 
-/** Returns the plugins without a service catalog or a Kubernetes cluster, which is enough to validate a Corefile. */
-public static List<PluginSetup> withoutSources() { return ordered(Optional::empty, ClientLocation.anywhere(), KubernetesSource.NONE); }
+    /**
+     * Returns the plugins without a service catalog or a Kubernetes cluster, which is enough to
+     * validate a Corefile.
+     */
+    public static List<PluginSetup> withoutSources() {
+        return ordered(Optional::empty, ClientLocation.anywhere(), KubernetesSource.NONE);
+    }
 
-/**
- * Returns the plugins in the order in which a query passes through them.
- *
- * @param externalClientLocation the location assumed for clients outside the networks of all member clusters
- */
-public static List<PluginSetup> ordered(CatalogSource catalog, ClientLocation externalClientLocation, KubernetesSource kubernetes) {
-return List.of(
-                    new StrictSetup(),
-                    new RootSetup(),
-                    new MetadataSetup(),
-                    new GeoIpSetup(),
-                    new CancelSetup(),
-                    new GrpcServerSetup(),
-                    new HttpsSetup(),
-                    new TimeoutsSetup(),
-                    new MultisocketSetup(),
-                    new ReloadSetup(),
-                    new NsidSetup(),
-                    new BufsizeSetup(),
-                    new BindSetup(),
-                    new DebugSetup(),
-                    new TraceSetup(),
-                    new ReadySetup(),
-                    new HealthSetup(),
-                    new PrometheusSetup(),
-                    new ErrorsSetup(),
-                    new LogSetup(),
-                    new DnstapSetup(),
-                    new LocalSetup(),
-                    new Dns64Setup(),
-                    new AnySetup(),
-                    new ChaosSetup(),
-                    new LoadBalanceSetup(),
-                    new TsigSetup(),
-                    new RewriteSetup(),
-                    new AutopathSetup(),
-                    new AclSetup(),
-                    new CacheSetup(),
-                    new HeaderSetup(),
-                    new DnssecSetup(),
-                    new TlsSetup(),
-                    new MinimalSetup(),
-                    new TemplateSetup(),
-                    new TransferSetup(),
-                    new HostsSetup(),
-                    new K8sExternalSetup(),
-                    new KubernetesSetup(kubernetes),
-                    new PortolanSetup("multicluster", catalog, externalClientLocation),
-                    new PortolanSetup("portolan", catalog, externalClientLocation),
-                    new GlobalNameSetup(catalog, externalClientLocation),
-                    new FileSetup(),
-                    new AutoSetup(),
-                    new SecondarySetup(),
-                    new LoopSetup(),
-                    new ForwardSetup(),
-                    new GrpcSetup(),
-                    new ErraticSetup(),
-                    new WhoamiSetup(),
-                    new SignSetup(),
-                    new ViewSetup());
-
+    /**
+     * Returns the plugins in the order in which a query passes through them.
+     *
+     * @param externalClientLocation the location assumed for clients outside the networks of all
+     *     member clusters
+     */
+    public static List<PluginSetup> ordered(
+            CatalogSource catalog,
+            ClientLocation externalClientLocation,
+            KubernetesSource kubernetes) {
+        return List.of(
+                new StrictSetup(),
+                new RootSetup(),
+                new MetadataSetup(),
+                new GeoIpSetup(),
+                new CancelSetup(),
+                new GrpcServerSetup(),
+                new HttpsSetup(),
+                new TimeoutsSetup(),
+                new MultisocketSetup(),
+                new ReloadSetup(),
+                new NsidSetup(),
+                new BufsizeSetup(),
+                new BindSetup(),
+                new DebugSetup(),
+                new TraceSetup(),
+                new ReadySetup(),
+                new HealthSetup(),
+                new PrometheusSetup(),
+                new ErrorsSetup(),
+                new LogSetup(),
+                new DnstapSetup(),
+                new LocalSetup(),
+                new Dns64Setup(),
+                new AnySetup(),
+                new ChaosSetup(),
+                new LoadBalanceSetup(),
+                new TsigSetup(),
+                new RewriteSetup(),
+                new AutopathSetup(),
+                new AclSetup(),
+                new CacheSetup(),
+                new HeaderSetup(),
+                new DnssecSetup(),
+                new TlsSetup(),
+                new MinimalSetup(),
+                new TemplateSetup(),
+                new TransferSetup(),
+                new HostsSetup(),
+                new K8sExternalSetup(),
+                new KubernetesSetup(kubernetes),
+                new PortolanSetup("multicluster", catalog, externalClientLocation),
+                new PortolanSetup("portolan", catalog, externalClientLocation),
+                new GlobalNameSetup(catalog, externalClientLocation),
+                new FileSetup(),
+                new AutoSetup(),
+                new SecondarySetup(),
+                new LoopSetup(),
+                new ForwardSetup(),
+                new GrpcSetup(),
+                new ErraticSetup(),
+                new WhoamiSetup(),
+                new SignSetup(),
+                new ViewSetup());
     }
 }

@@ -1,6 +1,5 @@
 package dev.portolan.dns;
 
-import dev.portolan.dns.server.CorefileReloader;
 import dev.portolan.dns.catalog.CatalogInformer;
 import dev.portolan.dns.catalog.CatalogListWatcher;
 import dev.portolan.dns.catalog.CatalogSource;
@@ -8,6 +7,7 @@ import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.kubernetes.KubernetesSource;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.server.CorefileReloader;
 import dev.portolan.dns.server.CorefileServer;
 import dev.portolan.dns.server.InProcessResponder;
 import dev.portolan.model.resource.ResourceStore;
@@ -90,7 +90,15 @@ public final class DnsServer implements AutoCloseable {
             throws IOException {
         CatalogInformer feed = CatalogInformer.start(objects, options.slowStart(), clock);
         try {
-            CorefileServer server = CorefileServer.start(corefile, BuiltInDnsPlugins.ordered(feed, options.externalClientLocation(), clusters), new PluginServices(registry, clock, random), options.dnsPort(), options.host(), options.udp());
+            CorefileServer server =
+                    CorefileServer.start(
+                            corefile,
+                            BuiltInDnsPlugins.ordered(
+                                    feed, options.externalClientLocation(), clusters),
+                            new PluginServices(registry, clock, random),
+                            options.dnsPort(),
+                            options.host(),
+                            options.udp());
             registerGauges(registry, feed, server);
             return new DnsServer(
                     server, feed, CorefileReloader.start(corefile, server, registry, random));
@@ -107,11 +115,11 @@ public final class DnsServer implements AutoCloseable {
     public static List<CorefileProblem> check(Corefile corefile, DnsOptions options) {
         var services =
                 new PluginServices(
-                        
                         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                         () -> Instant.EPOCH,
                         new SplittableRandom(1));
-        return CorefileServer.check(corefile, BuiltInDnsPlugins.withoutSources(), services, options.dnsPort());
+        return CorefileServer.check(
+                corefile, BuiltInDnsPlugins.withoutSources(), services, options.dnsPort());
     }
 
     /**

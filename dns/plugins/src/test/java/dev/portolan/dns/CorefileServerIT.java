@@ -1,12 +1,11 @@
 package dev.portolan.dns;
 
-import dev.portolan.dns.server.UdpSettings;
-import dev.portolan.dns.server.CorefileServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.server.CorefileServer;
+import dev.portolan.dns.server.UdpSettings;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -27,7 +26,6 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Checks that reloads keep the bound addresses. */
@@ -44,7 +42,12 @@ class CorefileServerIT {
                         new SplittableRandom(1));
         server =
                 CorefileServer.start(
-                        corefile("whoami"), BuiltInDnsPlugins.withoutSources(), services, 0, "127.0.0.1", UdpSettings.DEFAULT);
+                        corefile("whoami"),
+                        BuiltInDnsPlugins.withoutSources(),
+                        services,
+                        0,
+                        "127.0.0.1",
+                        UdpSettings.DEFAULT);
     }
 
     @AfterEach

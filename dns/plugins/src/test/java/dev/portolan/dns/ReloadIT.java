@@ -1,19 +1,20 @@
 package dev.portolan.dns;
 
-import dev.portolan.dns.server.UdpSettings;
-import dev.portolan.dns.server.ListenAddress;
-import dev.portolan.dns.server.CorefileServer;
+import java.util.Locale;
+
 import static dev.portolan.dns.fixture.DnsTcpClient.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTcpClient;
 import dev.portolan.dns.fixture.DnsTestCertificates;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.server.CorefileServer;
+import dev.portolan.dns.server.ListenAddress;
+import dev.portolan.dns.server.UdpSettings;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -43,7 +44,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -80,10 +80,8 @@ class ReloadIT {
         server =
                 CorefileServer.start(
                         corefile(1, ""),
-                        BuiltInDnsPlugins.withoutSources(), new PluginServices(
-                                registry,
-                                () -> Instant.EPOCH,
-                                new SplittableRandom(1)),
+                        BuiltInDnsPlugins.withoutSources(),
+                        new PluginServices(registry, () -> Instant.EPOCH, new SplittableRandom(1)),
                         0,
                         "127.0.0.1",
                         UdpSettings.DEFAULT);
@@ -194,7 +192,7 @@ class ReloadIT {
         return server.boundAddresses()
                 .get(
                         new ListenAddress(
-                                ListenAddress.Scheme.find(scheme).orElseThrow(), "127.0.0.1", 0))
+                                ListenAddress.Scheme.valueOf(scheme.toUpperCase(Locale.ROOT)), "127.0.0.1", 0))
                 .getPort();
     }
 

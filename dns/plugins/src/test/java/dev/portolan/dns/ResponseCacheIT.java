@@ -1,14 +1,13 @@
 package dev.portolan.dns;
 
-import dev.portolan.dns.server.UdpSettings;
-import dev.portolan.dns.server.CorefileServer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTcpClient;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.server.CorefileServer;
+import dev.portolan.dns.server.UdpSettings;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -33,7 +32,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Tests the response cache with repeated UDP queries. */
@@ -71,10 +69,8 @@ class ResponseCacheIT {
                                 }
                                 """
                                         .formatted(directory)),
-                        BuiltInDnsPlugins.withoutSources(), new PluginServices(
-                                registry,
-                                () -> Instant.EPOCH,
-                                new SplittableRandom(1)),
+                        BuiltInDnsPlugins.withoutSources(),
+                        new PluginServices(registry, () -> Instant.EPOCH, new SplittableRandom(1)),
                         0,
                         "127.0.0.1",
                         UdpSettings.DEFAULT);

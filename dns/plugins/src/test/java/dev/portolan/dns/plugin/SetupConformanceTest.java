@@ -1,8 +1,5 @@
 package dev.portolan.dns.plugin;
 
-import dev.portolan.dns.fixture.CorefilePlugins;
-
-import dev.portolan.dns.BuiltInDnsPlugins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,6 +9,7 @@ import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.dns.fixture.CorefilePlugins;
 import dev.portolan.dns.fixture.DnsTestCertificates;
 
 import org.junit.jupiter.api.AfterAll;

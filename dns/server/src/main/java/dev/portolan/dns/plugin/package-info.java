@@ -1,4 +1,7 @@
-/** The plugin API and the utilities that plugins share. The plugins are subpackages in the module {@code dns/plugins}. */
+/**
+ * The plugin API and the utilities that plugins share. The plugins are subpackages in the module
+ * {@code dns/plugins}.
+ */
 @NullMarked
 package dev.portolan.dns.plugin;
 

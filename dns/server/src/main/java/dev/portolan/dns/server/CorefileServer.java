@@ -1,11 +1,10 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.PluginSetup;
-
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.ServerContext;
 
 import org.slf4j.Logger;
@@ -29,7 +28,7 @@ public final class CorefileServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CorefileServer.class);
 
     private final List<PluginSetup> setups;
-private final PluginServices services;
+    private final PluginServices services;
     private final int dnsPort;
     private final String defaultHost;
     private final ListenerSet listeners;
@@ -38,9 +37,14 @@ private final PluginServices services;
     private ServerContext context;
 
     private CorefileServer(
-            List<PluginSetup> setups, PluginServices services, int dnsPort, String defaultHost, UdpSettings udp)
+            List<PluginSetup> setups,
+            PluginServices services,
+            int dnsPort,
+            String defaultHost,
+            UdpSettings udp)
             throws IOException {
-        this.setups = List.copyOf(setups); this.services = services;
+        this.setups = List.copyOf(setups);
+        this.services = services;
         this.dnsPort = dnsPort;
         this.defaultHost = defaultHost;
         this.listeners = new ListenerSet(services, udp);
@@ -51,15 +55,17 @@ private final PluginServices services;
     /**
      * Starts to serve a Corefile.
      *
- * @param setups the available plugins, in chain order
- * @param dnsPort the port for server block keys that have none
- * @param defaultHost the listen address for blocks without {@code bind}; empty for all addresses
+     * @param setups the available plugins, in chain order
+     * @param dnsPort the port for server block keys that have none
+     * @param defaultHost the listen address for blocks without {@code bind}; empty for all
+     *     addresses
      * @throws CorefileException with all errors in the Corefile
      * @throws IOException if an address cannot be bound
      */
     public static CorefileServer start(
             Corefile corefile,
-            List<PluginSetup> setups, PluginServices services,
+            List<PluginSetup> setups,
+            PluginServices services,
             int dnsPort,
             String defaultHost,
             UdpSettings udp)

@@ -1,17 +1,12 @@
 package dev.portolan.dns.server;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
-
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.KnownDirectives;
 import dev.portolan.dns.corefile.ServerBlock;
 import dev.portolan.dns.corefile.ServerKey;
-import dev.portolan.dns.BuiltInDnsPlugins;
 import dev.portolan.dns.plugin.ListenerOptions;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginServices;
@@ -25,9 +20,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -35,11 +32,12 @@ import java.util.function.UnaryOperator;
  * errors instead of stopping at the first.
  */
 final class ServerPlanner {
-/** Advice for users of unsupported directives, by directive name. */
-private static final Map<String, String> ALTERNATIVES = Map.of("on", "use your service manager to run commands at startup or shutdown");
+    /** Advice for users of unsupported directives, by directive name. */
+    private static final Map<String, String> ALTERNATIVES =
+            Map.of("on", "use your service manager to run commands at startup or shutdown");
 
     private final List<PluginSetup> setups;
-private final PluginServices services;
+    private final PluginServices services;
     private final int dnsPort;
     private final String defaultHost;
     private final List<CorefileProblem> problems = new ArrayList<>();
@@ -49,8 +47,10 @@ private final PluginServices services;
     private final ZoneConflicts zoneConflicts = new ZoneConflicts();
     private final Map<ListenAddress, ListenerOptions> listenerOptions = new HashMap<>();
 
-    private ServerPlanner(List<PluginSetup> setups, PluginServices services, int dnsPort, String defaultHost) {
-        this.setups = List.copyOf(setups); this.services = services;
+    private ServerPlanner(
+            List<PluginSetup> setups, PluginServices services, int dnsPort, String defaultHost) {
+        this.setups = List.copyOf(setups);
+        this.services = services;
         this.dnsPort = dnsPort;
         this.defaultHost = defaultHost;
     }
@@ -59,13 +59,17 @@ private final PluginServices services;
      * Builds the plan without opening sockets.
      *
      * @param setups the available plugins, in chain order
- * @param dnsPort the port for keys that have none
+     * @param dnsPort the port for keys that have none
      * @param defaultHost the listen address for blocks without {@code bind}; empty for all
      *     addresses
      * @throws CorefileException with the errors of all directives
      */
     static ServerPlan plan(
-            Corefile corefile, List<PluginSetup> setups, PluginServices services, int dnsPort, String defaultHost) {
+            Corefile corefile,
+            List<PluginSetup> setups,
+            PluginServices services,
+            int dnsPort,
+            String defaultHost) {
         var planner = new ServerPlanner(setups, services, dnsPort, defaultHost);
         planner.context.setCorefileDigest(corefile::digest);
         corefile.blocks().forEach(planner::addBlock);
@@ -189,28 +193,35 @@ private final PluginServices services;
     private List<Plugin> setUpPlugins(ServerBlock definition, List<DomainName> zones) {
         List<Plugin> plugins = new ArrayList<>();
         Set<String> unsupported = new LinkedHashSet<>(definition.directives().keySet());
-for (PluginSetup setup : setups) {
-if (unsupported.remove(setup.name())) { setUpPlugin(setup, definition.named(setup.name()), zones).ifPresent(plugins::add); }
-}
-unsupported.forEach(name -> rejectUnsupported(name, definition));
-return plugins;
-}
+        for (PluginSetup setup : setups) {
+            if (unsupported.remove(setup.name())) {
+                setUpPlugin(setup, definition.named(setup.name()), zones).ifPresent(plugins::add);
+            }
+        }
+        unsupported.forEach(name -> rejectUnsupported(name, definition));
+        return plugins;
+    }
 
-private void rejectUnsupported(String name, ServerBlock definition) {
-String advice = ALTERNATIVES.containsKey(name) ? ": " + ALTERNATIVES.get(name) : "";
-String message = "plugin/" + name + ": not available in Portolan" + advice;
-problems.addAll(definition.named(name).getFirst().error(message).problems());
-}
+    private void rejectUnsupported(String name, ServerBlock definition) {
+        String advice = ALTERNATIVES.containsKey(name) ? ": " + ALTERNATIVES.get(name) : "";
+        String message = "plugin/" + name + ": not available in Portolan" + advice;
+        problems.addAll(definition.named(name).getFirst().error(message).problems());
+    }
 
-private Optional<Plugin> setUpPlugin(PluginSetup setup, List<Directive> directives, List<DomainName> zones) {
-try { return setup.setUp(new SetupInput(directives, zones, services, context));
+    private Optional<Plugin> setUpPlugin(
+            PluginSetup setup, List<Directive> directives, List<DomainName> zones) {
+        try {
+            return setup.setUp(new SetupInput(directives, zones, services, context));
         } catch (CorefileException e) {
             for (CorefileProblem problem : e.problems()) {
                 problems.add(
                         new CorefileProblem(
                                 problem.file(),
                                 problem.line(),
-                                "plugin/" + setup.name() + ": " + withoutPrefix(problem.message())));
+                                "plugin/"
+                                        + setup.name()
+                                        + ": "
+                                        + withoutPrefix(problem.message())));
             }
             return Optional.empty();
         }

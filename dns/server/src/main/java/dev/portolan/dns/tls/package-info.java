@@ -1,4 +1,7 @@
-/** Certificates, certificate rotation and TLS engines for the listeners of DNS over TLS, HTTPS and gRPC. */
+/**
+ * Certificates, certificate rotation and TLS engines for the listeners of DNS over TLS, HTTPS and
+ * gRPC.
+ */
 @NullMarked
 package dev.portolan.dns.tls;
 

@@ -1,12 +1,9 @@
 package dev.portolan.dns.server;
 
-import java.util.List;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.ReverseZones;
@@ -26,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;

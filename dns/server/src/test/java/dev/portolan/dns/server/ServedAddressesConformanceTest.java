@@ -1,17 +1,16 @@
 package dev.portolan.dns.server;
 
-import dev.portolan.dns.plugin.Plugin;
-import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.plugin.PluginSetup;
-import dev.portolan.dns.plugin.SetupInput;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.Corefile;
+import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.corefile.UpstreamAddresses;
+import dev.portolan.dns.plugin.Plugin;
+import dev.portolan.dns.plugin.PluginSetup;
+import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.model.net.HostPort;
 
@@ -135,7 +134,8 @@ class ServedAddressesConformanceTest {
         ServerPlan plan =
                 ServerPlanner.plan(
                         Corefile.parse(corefile.toString()),
-                        List.of(new FakeBindSetup()), ReverseRoutingConformanceTest.services(),
+                        List.of(new FakeBindSetup()),
+                        ReverseRoutingConformanceTest.services(),
                         53,
                         "");
 
@@ -151,14 +151,19 @@ class ServedAddressesConformanceTest {
     }
 
     private static final class FakeBindSetup implements PluginSetup {
-@Override public String name() { return "bind"; }
+        @Override
+        public String name() {
+            return "bind";
+        }
 
-@Override public Optional<Plugin> setUp(SetupInput input) {
-input.context().bind(input.directives().stream().map(Directive::singleArg).toList());
-return Optional.empty(); }
-}
+        @Override
+        public Optional<Plugin> setUp(SetupInput input) {
+            input.context().bind(input.directives().stream().map(Directive::singleArg).toList());
+            return Optional.empty();
+        }
+    }
 
-record Case(JsonNode json) {
+    record Case(JsonNode json) {
         @Override
         public String toString() {
             return json.path("id").asText();

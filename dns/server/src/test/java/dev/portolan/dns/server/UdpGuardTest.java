@@ -3,7 +3,6 @@ package dev.portolan.dns.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;

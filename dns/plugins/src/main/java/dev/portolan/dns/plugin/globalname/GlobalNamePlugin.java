@@ -1,19 +1,16 @@
 package dev.portolan.dns.plugin.globalname;
 
-import dev.portolan.dns.catalog.CatalogSource;
-import java.util.random.RandomGenerator;
-
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.client.ClientNetworks;
 import dev.portolan.discovery.routing.GlobalNameBalancer;
 import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.dns.catalog.CatalogSource;
+import dev.portolan.dns.catalog.StaleAnswer;
 import dev.portolan.dns.plugin.Plugin;
-import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
-import dev.portolan.dns.catalog.StaleAnswer;
 import dev.portolan.dns.plugin.file.ZoneResponder;
 import dev.portolan.dns.wire.ClientSubnet;
 import dev.portolan.dns.wire.DomainName;
@@ -33,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.random.RandomGenerator;
 
 /**
  * The {@code globalname} plugin. Answers from the federation's GlobalName and DNSEndpoint objects.
@@ -65,14 +63,20 @@ final class GlobalNamePlugin implements Plugin {
 
     private final Settings settings;
     private final CatalogSource catalogSource;
-private final ClientLocation externalClientLocation;
-private final RandomGenerator random;
+    private final ClientLocation externalClientLocation;
+    private final RandomGenerator random;
     private final AtomicBoolean warnedAboutMissingGeoIp = new AtomicBoolean();
     private volatile GlobalZone cachedZone;
 
-    GlobalNamePlugin(Settings settings, CatalogSource catalogSource, ClientLocation externalClientLocation, RandomGenerator random) {
+    GlobalNamePlugin(
+            Settings settings,
+            CatalogSource catalogSource,
+            ClientLocation externalClientLocation,
+            RandomGenerator random) {
         this.settings = settings;
-        this.catalogSource = catalogSource; this.externalClientLocation = externalClientLocation;this.random = random;
+        this.catalogSource = catalogSource;
+        this.externalClientLocation = externalClientLocation;
+        this.random = random;
         this.cachedZone = new GlobalZone(ServiceCatalog.EMPTY, settings.nameServers());
     }
 
@@ -151,8 +155,7 @@ private final RandomGenerator random;
 
     private RoutingPreference preference() {
         return new RoutingPreference(
-                settings.spillPercent(),
-                random.nextInt(RoutingPreference.LAST_SLOT + 1));
+                settings.spillPercent(), random.nextInt(RoutingPreference.LAST_SLOT + 1));
     }
 
     private Reply answerAddresses(

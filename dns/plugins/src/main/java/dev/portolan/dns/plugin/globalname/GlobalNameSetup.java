@@ -1,8 +1,7 @@
 package dev.portolan.dns.plugin.globalname;
 
-import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.discovery.client.ClientLocation;
-
+import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
@@ -26,16 +25,20 @@ public final class GlobalNameSetup implements PluginSetup {
     private static final int SPILL_DISABLED = 101;
 
     private final CatalogSource catalog;
-private final ClientLocation externalClientLocation;
+    private final ClientLocation externalClientLocation;
 
-/**
- * Creates the setup.
- *
- * @param externalClientLocation the location assumed for clients outside all member clusters
- */
-public GlobalNameSetup(CatalogSource catalog, ClientLocation externalClientLocation) {this.catalog = catalog; this.externalClientLocation = externalClientLocation;}
+    /**
+     * Creates the setup.
+     *
+     * @param externalClientLocation the location assumed for clients outside all member clusters
+     */
+    public GlobalNameSetup(CatalogSource catalog, ClientLocation externalClientLocation) {
+        this.catalog = catalog;
+        this.externalClientLocation = externalClientLocation;
+    }
 
-@Override public String name() {
+    @Override
+    public String name() {
         return NAME;
     }
 
@@ -67,7 +70,9 @@ public GlobalNameSetup(CatalogSource catalog, ClientLocation externalClientLocat
                                 nameServers,
                                 spillPercent,
                                 fallthrough),
-                        catalog, externalClientLocation, input.services().random()));
+                        catalog,
+                        externalClientLocation,
+                        input.services().random()));
     }
 
     /** Parses {@code ns NAME [ADDRESS...]}. */

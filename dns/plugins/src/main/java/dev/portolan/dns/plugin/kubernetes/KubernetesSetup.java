@@ -28,9 +28,12 @@ public final class KubernetesSetup implements PluginSetup {
 
     private final KubernetesSource source;
 
-public KubernetesSetup(KubernetesSource source) { this.source = source; }
+    public KubernetesSetup(KubernetesSource source) {
+        this.source = source;
+    }
 
-@Override public String name() {
+    @Override
+    public String name() {
         return "kubernetes";
     }
 

@@ -1,10 +1,9 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.dns.catalog.CatalogSource;
-import dev.portolan.discovery.client.ClientLocation;
-
 import dev.portolan.discovery.catalog.ServiceCatalog;
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.routing.RoutingPreference;
+import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
@@ -28,17 +27,20 @@ public final class PortolanSetup implements PluginSetup {
     private static final int MAX_TTL_SECONDS = 3600;
 
     private final String name;
-private final CatalogSource catalog;
-private final ClientLocation externalClientLocation;
-
+    private final CatalogSource catalog;
+    private final ClientLocation externalClientLocation;
 
     /**
      * Creates the setup for one of the two directive names.
      *
      * @param name {@code portolan} or {@code multicluster}
-      * @param externalClientLocation the location assumed for clients outside all member clusters
-*/
-public PortolanSetup(String name, CatalogSource catalog, ClientLocation externalClientLocation) { this.name = name;this.catalog = catalog; this.externalClientLocation = externalClientLocation;
+     * @param externalClientLocation the location assumed for clients outside all member clusters
+     */
+    public PortolanSetup(
+            String name, CatalogSource catalog, ClientLocation externalClientLocation) {
+        this.name = name;
+        this.catalog = catalog;
+        this.externalClientLocation = externalClientLocation;
     }
 
     @Override

@@ -1,12 +1,12 @@
 package dev.portolan.dns.plugin.tls;
 
-import dev.portolan.dns.tls.TlsClientAuthMode;
-import dev.portolan.dns.tls.ReloadingTlsConfig;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
+import dev.portolan.dns.tls.ReloadingTlsConfig;
+import dev.portolan.dns.tls.TlsClientAuthMode;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,7 +6,6 @@ import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.fixture.DnsTestRequests;
-import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -24,16 +23,12 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.service.GlobalName;
 
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -157,7 +152,10 @@ final class GlobalNamePluginTest {
                                                 DomainName.parse("ns1.example.org."),
                                                 List.of(new byte[] {(byte) 192, 0, 2, 53}))),
                                 101,
-                                fallthrough), () -> Optional.of(catalog), ClientLocation.anywhere(), new Random(1));
+                                fallthrough),
+                        () -> Optional.of(catalog),
+                        ClientLocation.anywhere(),
+                        new Random(1));
         var server =
                 new Request.InternalResolver() {
                     @Override

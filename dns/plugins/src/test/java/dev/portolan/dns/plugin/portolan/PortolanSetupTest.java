@@ -1,11 +1,9 @@
 package dev.portolan.dns.plugin.portolan;
 
-import java.util.Optional;
-import dev.portolan.discovery.client.ClientLocation;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.fixture.PluginSetupRunner;
 import dev.portolan.dns.plugin.Plugin;
@@ -16,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /** Tests the parsing of the {@code portolan} directive and its error messages. */
 class PortolanSetupTest {
