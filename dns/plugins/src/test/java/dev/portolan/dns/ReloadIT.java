@@ -1,7 +1,5 @@
 package dev.portolan.dns;
 
-import java.util.Locale;
-
 import static dev.portolan.dns.fixture.DnsTcpClient.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,6 +41,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -192,7 +191,9 @@ class ReloadIT {
         return server.boundAddresses()
                 .get(
                         new ListenAddress(
-                                ListenAddress.Scheme.valueOf(scheme.toUpperCase(Locale.ROOT)), "127.0.0.1", 0))
+                                ListenAddress.Scheme.valueOf(scheme.toUpperCase(Locale.ROOT)),
+                                "127.0.0.1",
+                                0))
                 .getPort();
     }
 

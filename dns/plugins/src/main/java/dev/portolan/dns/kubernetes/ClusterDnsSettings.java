@@ -71,7 +71,7 @@ public record ClusterDnsSettings(
         return fallthrough.isPresent() && fallthrough.get().stream().anyMatch(name::isWithin);
     }
 
-    /** Returns true if the {@code namespaces} option allows records for the namespace. */
+    /** Returns true if the settings allow records for the namespace. */
     boolean exposes(String namespace) {
         return namespaces.isEmpty() || namespaces.contains(namespace);
     }
