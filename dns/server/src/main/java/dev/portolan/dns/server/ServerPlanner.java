@@ -170,7 +170,7 @@ final class ServerPlanner {
             ListenAddress address,
             ZoneRouter.Candidate candidate) {
         chainsByAddress
-                .computeIfAbsent(address, unused -> new HashMap<>())
+                .computeIfAbsent(address, _ -> new HashMap<>())
                 .computeIfAbsent(key.zone(), zone -> new ArrayList<>())
                 .add(candidate);
         if (candidate.view().isEmpty()) {
