@@ -15,8 +15,8 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A Linux UDP socket that transfers up to {@link #BATCH} packets per {@code recvmmsg} or {@code
- * sendmmsg} call. Each response overwrites the buffer of its query.
+ * A Linux UDP socket that transfers up to {@link UdpSocket#BATCH_SIZE} packets per {@code recvmmsg}
+ * or {@code sendmmsg} call. Each response overwrites the buffer of its query.
  */
 final class BatchUdpSocket implements UdpSocket {
     private static final Logger log = LoggerFactory.getLogger(BatchUdpSocket.class);
