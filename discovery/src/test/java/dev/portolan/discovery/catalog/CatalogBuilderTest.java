@@ -4,6 +4,7 @@ import static dev.portolan.discovery.catalog.CatalogManifests.exportJson;
 import static dev.portolan.discovery.catalog.CatalogManifests.memberJson;
 import static dev.portolan.discovery.catalog.CatalogManifests.memberServiceJson;
 import static dev.portolan.discovery.catalog.CatalogManifests.readyServiceJson;
+import static dev.portolan.model.resource.ResourceType.MEMBER_CLUSTERS;
 import static dev.portolan.model.resource.ResourceType.MEMBER_SERVICES;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -54,9 +55,7 @@ class CatalogBuilderTest {
         builder = new CatalogBuilder(new SlowStart(Duration.ofSeconds(90)));
         Instant recoveredAt = Instant.parse("2026-01-02T00:00:00Z");
         exportWithRecoveredMember(recoveredAt);
-        put(
-                ResourceType.MEMBER_CLUSTERS,
-                memberJson("sin", "True", Instant.parse("9000-01-01T00:00:00Z")));
+        put(MEMBER_CLUSTERS, memberJson("sin", "True", Instant.parse("9000-01-01T00:00:00Z")));
         assertThat(shares(recoveredAt)).containsExactly(1, SlowStart.FULL_SHARE);
         assertThat(shares(recoveredAt.plusSeconds(90)))
                 .containsExactly(SlowStart.FULL_SHARE, SlowStart.FULL_SHARE);
@@ -91,7 +90,7 @@ class CatalogBuilderTest {
     @Test
     void preservesAddressTextAndConvertsIpsToBytes() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
+        put(MEMBER_CLUSTERS, memberJson("fra", "True"));
         put(
                 MEMBER_SERVICES,
                 memberServiceJson(
@@ -116,16 +115,15 @@ class CatalogBuilderTest {
     void exporterReadinessFollowsItsMember() {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(MEMBER_SERVICES, memberServiceJson("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
+        put(MEMBER_CLUSTERS, memberJson("fra", "True"));
         assertThat(build().find(CART).orElseThrow().exporters().getFirst().availability().ready())
                 .isTrue();
 
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "False"));
+        put(MEMBER_CLUSTERS, memberJson("fra", "False"));
         assertThat(build().find(CART).orElseThrow().exporters().getFirst().availability().ready())
                 .isFalse();
 
-        builder.remove(
-                ResourceKey.of(ResourceType.MEMBER_CLUSTERS, "fra"), new Revision(++revision));
+        builder.remove(ResourceKey.of(MEMBER_CLUSTERS, "fra"), new Revision(++revision));
         assertThat(build().find(CART).orElseThrow().exporters().getFirst().availability().ready())
                 .isFalse();
     }
@@ -231,10 +229,10 @@ class CatalogBuilderTest {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(MEMBER_SERVICES, readyServiceJson("dub"));
         put(
-                ResourceType.MEMBER_CLUSTERS,
+                MEMBER_CLUSTERS,
                 memberJson("fra", "True")
                         .replace("\"status\":{", "\"status\":{\"unreachable\":[\"dub\"],"));
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True"));
+        put(MEMBER_CLUSTERS, memberJson("dub", "True"));
 
         ServiceCatalog catalog = build();
 
@@ -249,8 +247,8 @@ class CatalogBuilderTest {
         put(ResourceType.SERVICE_EXPORTS, exportJson());
         put(MEMBER_SERVICES, readyServiceJson("fra"));
         put(MEMBER_SERVICES, readyServiceJson("dub"));
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));
+        put(MEMBER_CLUSTERS, memberJson("fra", "True"));
+        put(MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));
     }
 
     private List<Integer> shares(Instant now) {
@@ -346,7 +344,7 @@ class CatalogBuilderTest {
                 .isPositive();
         assertThat(after.lastChangeRevision(ads)).isNotEqualTo(before.lastChangeRevision(ads));
 
-        put(ResourceType.MEMBER_CLUSTERS, memberJson("fra", "True"));
+        put(MEMBER_CLUSTERS, memberJson("fra", "True"));
         assertThat(build().isCacheCompatibleWith(after)).isFalse();
     }
 
