@@ -13,7 +13,7 @@ public final class BuiltInAdmissionChecks {
     public static List<AdmissionCheck> inOrder(KindRegistry kinds) {
         return List.of(
                 new ModelDecodingCheck(),
-                new ObjectCountLimit(),
+                new ImmutableDataCheck(), new ObjectCountLimit(),
                 new QuotaGrowthCheck(),
                 new VolumeLeaseConflictCheck(),
                 new PolicyTargetWarnings((apiVersion, kind) ->

@@ -49,7 +49,7 @@ final class QuotaGrowthCheck implements AdmissionCheck {
                             "cannot be counted against the namespace's quotas: " + e.getMessage()));
         }
         try {
-            return newRequest.equals(PodRequest.of(oldPodSpec))
+            return hasRequest(oldPodSpec, newRequest)
                     ? Review.ALLOWED
                     : new Review(quotaViolations(input, quotas, newRequest), List.of());
         } catch (ArithmeticException e) {
@@ -58,12 +58,19 @@ final class QuotaGrowthCheck implements AdmissionCheck {
                             CONTAINERS_FIELD,
                             "the requests are too large to count against the namespace's quotas"));
         } catch (DocumentException | IllegalArgumentException e) {
-            // Other checks and controllers report unreadable objects.
-            return Review.ALLOWED;
-        }
-    }
+            return Review.denied(StatusCause.forbidden(CONTAINERS_FIELD, "the namespace's quotas cannot be checked until an administrator repairs an unreadable PlacementQuota, Placement or MemberCluster: " + e.getMessage()));
+}
+}
 
-    private static List<StatusCause> quotaViolations(
+private static boolean hasRequest(JsonNode podSpec, ResourceVector request) {
+try {
+return PodRequest.of(podSpec).equals(request);
+} catch (DocumentException e) {
+return false; // The repair of an unreadable template is checked like any other change.
+}
+}
+
+private static List<StatusCause> quotaViolations(
             Input input, List<Document> quotas, ResourceVector newRequest) {
         ReservationTotals namespaceUsage = new ReservationTotals();
         ReservationTotals currentUsage = new ReservationTotals();

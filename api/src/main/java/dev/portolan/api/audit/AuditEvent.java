@@ -34,12 +34,13 @@ import java.util.function.Supplier;
 
 /**
  * Builds the {@code audit.k8s.io/v1} Event of one request, and emits it at each stage.
- * Client-supplied strings and bodies are limited in size. Thread-safe.
+ * An authenticated user's URL and request body are logged in full, so that padding cannot hide
+ * their content. Other strings and response bodies are limited in size. Thread-safe.
  */
 final class AuditEvent implements RequestAudit {
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
-    private static final int MAX_BODY_BYTES = 256 * 1024;
+    private static final int MAX_RESPONSE_BYTES = 256 * 1024;
     private static final int MAX_TEXT_CHARS = 1024;
     private static final int MAX_IMPERSONATED_GROUPS = 64;
     private static final String TRUNCATED_ANNOTATION = "audit.k8s.io/truncated";
@@ -75,7 +76,8 @@ final class AuditEvent implements RequestAudit {
                 .put("level", config.level().name())
                 .put("auditID", id)
                 .putNull("stage");
-        putText(event, "requestURI", request.uri());
+        boolean authenticated = authentication instanceof AuthenticationResult.Authenticated;
+event.put("requestURI", authenticated ? request.uri() : truncate(request.uri()));
         putText(event, "verb", info.verb());
         ObjectNode userInfo = event.putObject("user");
         user.ifPresent(identity -> putUser(userInfo, identity.user(), identity.groups()));
@@ -93,7 +95,7 @@ final class AuditEvent implements RequestAudit {
         String impersonated = request.headers().get("Impersonate-User");
         if (impersonated != null
                 && !impersonated.isBlank()
-                && authentication instanceof AuthenticationResult.Authenticated) {
+                && authenticated) {
             List<String> groups =
                     request.headers().getAll("Impersonate-Group").stream().distinct().toList();
             if (groups.size() > MAX_IMPERSONATED_GROUPS) {
@@ -141,7 +143,7 @@ final class AuditEvent implements RequestAudit {
             }
         }
         if (config.level() == Level.RequestResponse && response.code() != 401) {
-            putBody("responseObject", response.body(), () -> parse(response.body()));
+            putBody("responseObject", response.body(), () -> response.body().length > MAX_RESPONSE_BYTES ? MissingNode.getInstance() : parse(response.body()));
         }
         completed(response.code());
     }
@@ -197,7 +199,7 @@ final class AuditEvent implements RequestAudit {
         if (info.resource().isEmpty() || bytes.length == 0) {
             return;
         }
-        JsonNode body = bytes.length > MAX_BODY_BYTES ? MissingNode.getInstance() : parser.get();
+        JsonNode body =  parser.get();
         if (!body.isContainerNode()) {
             annotate(TRUNCATED_ANNOTATION, "true");
             return;

@@ -32,7 +32,7 @@ final class BackupRpcHandler implements Service {
 
     private final Vertx vertx;
     private final BackupSource backupSource;
-    private final Function<GrpcServerRequest<?, ?>, UserIdentity> identityResolver;
+    
     private final GrpcCallExecutor callExecutor;
     private final Semaphore backupSlot = new Semaphore(1);
 
@@ -43,11 +43,11 @@ final class BackupRpcHandler implements Service {
     BackupRpcHandler(
             Vertx vertx,
             BackupSource backupSource,
-            Function<GrpcServerRequest<?, ?>, UserIdentity> identityResolver,
+            
             GrpcCallExecutor callExecutor) {
         this.vertx = vertx;
         this.backupSource = backupSource;
-        this.identityResolver = identityResolver;
+        
         this.callExecutor = callExecutor;
     }
 
@@ -67,21 +67,14 @@ final class BackupRpcHandler implements Service {
     }
 
     private void createBackup(GrpcServerRequest<CreateBackupRequest, CreateBackupResponse> call) {
-        Context context = vertx.getOrCreateContext();
-        UserIdentity identity = identityResolver.apply(call);
-        BackupResponseStream stream = new BackupResponseStream(context, call);
-        call.handler(request ->
-                callExecutor.run(
-                        context,
-                        call,
-                        identity,
-                        () -> {
-                            requireAdministrator(identity);
-                            writeBackup(stream, identity);
-                        }));
-    }
+        BackupResponseStream stream = new BackupResponseStream(vertx.getOrCreateContext(), call);
+callExecutor.run(call, identity -> {
+requireAdministrator(identity);
+writeBackup(stream, identity);
+});
+}
 
-    private void writeBackup(BackupResponseStream stream, UserIdentity identity) {
+private void writeBackup(BackupResponseStream stream, UserIdentity identity) {
         if (!backupSlot.tryAcquire()) {
             throw new RpcException(
                     RpcException.Reason.OVERLOADED,

@@ -1,5 +1,7 @@
 package dev.portolan.api.grpc;
 
+import java.time.Duration;
+
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.grpc.v1.NodeServiceGrpcService;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcService;
@@ -32,7 +34,10 @@ import java.util.function.UnaryOperator;
 public final class GrpcApiServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcApiServer.class);
 
-    private final HttpsListener listener;
+    /** The interval at which the credentials and permissions of an open watch are checked. */
+private static final Duration REAUTHORIZE_INTERVAL = Duration.ofMinutes(1);
+
+private final HttpsListener listener;
 
     private GrpcApiServer(HttpsListener listener) {
         this.listener = listener;
@@ -53,6 +58,10 @@ public final class GrpcApiServer implements AutoCloseable {
             ControlCluster cluster,
             BackupSource backupSource,
             BooleanSupplier isReady) {
+return start(vertx, endpoint, store, placements, cluster, backupSource, isReady, REAUTHORIZE_INTERVAL);
+}
+
+static GrpcApiServer start(Vertx vertx, ServingEndpoint endpoint, ResourceStore store, PlacementOperations placements, ControlCluster cluster, BackupSource backupSource, BooleanSupplier isReady, Duration reauthorizeInterval) {
         ExecutorService handlerThreads =
                 Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
         GrpcServer grpc =
@@ -61,12 +70,12 @@ public final class GrpcApiServer implements AutoCloseable {
         GrpcAuthHandler authHandler =
                 new GrpcAuthHandler(
                         endpoint.security(),
-                        RbacAuthorizer.backedBy(store),
+                        
                         new GrpcFlowControl(vertx, endpoint.flowControl()),
                         grpc);
         GrpcCallExecutor callExecutor =
-                new GrpcCallExecutor(vertx, authHandler, endpoint.flowControl(), handlerThreads);
-        grpc.addService(new PlacementRpcHandler(vertx, placements, callExecutor));
+                new GrpcCallExecutor(vertx, authHandler, RbacAuthorizer.backedBy(store), endpoint.flowControl(), handlerThreads, reauthorizeInterval);
+        grpc.addService(new PlacementRpcHandler( placements, callExecutor));
         grpc.addService(new NodeRpcHandler(cluster, callExecutor));
         grpc.addService(new ReplicaRpcHandler(vertx, store, callExecutor));
         ExecutorService backupThreads =
@@ -76,9 +85,7 @@ public final class GrpcApiServer implements AutoCloseable {
                 new BackupRpcHandler(
                         vertx,
                         backupSource,
-                        authHandler::caller,
-                        new GrpcCallExecutor(
-                                vertx, authHandler, endpoint.flowControl(), backupThreads)));
+                        callExecutor.withExecutor(backupThreads)));
         grpc.addService(
                 HealthService.create(vertx)
                         .register("", () -> Future.succeededFuture(isReady.getAsBoolean()))

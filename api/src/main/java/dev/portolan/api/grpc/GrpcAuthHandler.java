@@ -23,8 +23,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The first handler of every gRPC call: authenticates it, starts its audit record, and authorizes
- * impersonation. Health checks need no credentials.
+ * The first handler of every gRPC call: authenticates it, starts its audit record, and applies flow
+ * control. Health checks need no credentials.
  */
 final class GrpcAuthHandler implements Handler<HttpServerRequest> {
     private static final String HEALTH_PATH_PREFIX = "/grpc.health.v1.Health/";
@@ -32,19 +32,19 @@ final class GrpcAuthHandler implements Handler<HttpServerRequest> {
 
     private final RequestAuthenticator authenticator;
     private final AuditLog auditLog;
-    private final RbacAuthorizer rbacAuthorizer;
+    
     private final GrpcFlowControl flowControl;
     private final Handler<HttpServerRequest> next;
 
     GrpcAuthHandler(
             EndpointSecurity security,
-            RbacAuthorizer rbacAuthorizer,
+            
             GrpcFlowControl flowControl,
             Handler<HttpServerRequest> next) {
         this.flowControl = flowControl;
         this.authenticator = security.authenticator();
         this.auditLog = security.audit();
-        this.rbacAuthorizer = rbacAuthorizer;
+        
         this.next = next;
     }
 
@@ -62,7 +62,7 @@ final class GrpcAuthHandler implements Handler<HttpServerRequest> {
                             request,
                             authenticated.identity(),
                             audit,
-                            admitted -> checkImpersonation(admitted, authenticated.identity()));
+                            next);
             case AuthenticationResult.Anonymous anonymous ->
                     rejectUnauthenticated(
                             request,
@@ -75,67 +75,22 @@ final class GrpcAuthHandler implements Handler<HttpServerRequest> {
     }
 
     /**
-     * Authorizes impersonation on a worker thread, because tenants control how many bindings must
-     * be read.
-     */
-    private void checkImpersonation(HttpServerRequest request, UserIdentity caller) {
-        Optional<UserIdentity> impersonated;
-        try {
-            impersonated = Impersonation.fromHeaders(request.headers());
-        } catch (ApiException e) {
-            GrpcFlowControl.reject(request, GrpcStatus.INVALID_ARGUMENT, e.status().message());
-            return;
-        }
-        if (impersonated.isEmpty()) {
-            next.handle(request);
-            return;
-        }
-        request.pause();
-        Objects.requireNonNull(Vertx.currentContext())
-                .executeBlocking(() -> {
-                    if (!request.response().closed()) {
-                        Impersonation.authorize(rbacAuthorizer, caller, impersonated.get());
-                    }
-                    return true;
-                })
-                .onComplete(result -> {
-                    request.resume();
-                    if (request.response().closed()) {
-                        return;
-                    }
-                    if (result.succeeded()) {
-                        next.handle(request);
-                    } else {
-                        GrpcFlowControl.reject(
-                                request,
-                                result.cause() instanceof ApiException
-                                        ? GrpcStatus.PERMISSION_DENIED
-                                        : GrpcStatusMapper.statusOf(result.cause()),
-                                String.valueOf(result.cause().getMessage()));
-                    }
-                });
-    }
+ * Verifies the credentials of an admitted call again, and returns the identity before impersonation.
+ *
+ * @throws RpcException if they have expired or been revoked
+ */
+UserIdentity caller(GrpcServerRequest<?, ?> call) {
+if (authenticate(call.headers(), call.connection()) instanceof AuthenticationResult.Authenticated authenticated) {
+return authenticated.identity();
+}
+throw new RpcException(RpcException.Reason.UNAUTHENTICATED, "the token is no longer valid");
+}
 
-    /** Returns the identity that an admitted call acts as. */
-    UserIdentity caller(GrpcServerRequest<?, ?> call) {
-        if (authenticate(call.headers(), call.connection())
-                instanceof AuthenticationResult.Authenticated authenticated) {
-            return Impersonation.fromHeaders(call.headers())
-                    .map(UserIdentity::withAuthenticatedGroup)
-                    .orElse(authenticated.identity());
-        }
-        throw new RpcException(RpcException.Reason.FORBIDDEN, "the token is no longer valid");
-    }
+GrpcWriteAudit writeAudit(GrpcServerRequest<?, ?> call, UserIdentity caller) {
+return new GrpcWriteAudit(auditLog, new AuthenticationResult.Authenticated(caller), call.headers(), call.connection().remoteAddress());
+}
 
-    GrpcWriteAudit writeAudit(GrpcServerRequest<?, ?> call) {
-        return new GrpcWriteAudit(
-                auditLog,
-                authenticate(call.headers(), call.connection()),
-                call.headers(),
-                call.connection().remoteAddress());
-    }
-
-    private AuthenticationResult authenticate(MultiMap headers, HttpConnection connection) {
+private AuthenticationResult authenticate(MultiMap headers, HttpConnection connection) {
         return authenticator.authenticate(
                 Optional.ofNullable(headers.get(AUTHORIZATION)),
                 () -> HttpsListener.peerCertificates(connection));

@@ -80,7 +80,8 @@ final class GrpcStatusMapper {
                         case NOT_FOUND -> GrpcStatus.NOT_FOUND;
                         case EXISTS -> GrpcStatus.ALREADY_EXISTS;
                         case NOT_SELECTED, UNSAFE -> GrpcStatus.FAILED_PRECONDITION;
-                        case FORBIDDEN -> GrpcStatus.PERMISSION_DENIED;
+                        case UNAUTHENTICATED -> GrpcStatus.UNAUTHENTICATED;
+case FORBIDDEN -> GrpcStatus.PERMISSION_DENIED;
                         case CONFLICT -> GrpcStatus.ABORTED;
                         case UNDECIDED -> GrpcStatus.DEADLINE_EXCEEDED;
                         case OVERLOADED -> GrpcStatus.RESOURCE_EXHAUSTED;

@@ -1,5 +1,9 @@
 package dev.portolan.api.grpc;
 
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+
 import com.google.protobuf.MessageLite;
 
 import dev.portolan.api.flow.RequestPermit;
@@ -31,6 +35,7 @@ final class GrpcWatchStream<A extends MessageLite> {
     private final GrpcServerRequest<?, A> call;
     private final AtomicInteger pendingResponses = new AtomicInteger();
     private final AtomicBoolean ended = new AtomicBoolean();
+private final CountDownLatch endSignal = new CountDownLatch(1);
     private final AtomicReference<@Nullable Subscription> subscription = new AtomicReference<>();
 
     /** Accessed only on the call's context. */
@@ -68,7 +73,12 @@ final class GrpcWatchStream<A extends MessageLite> {
         return ended.get();
     }
 
-    /** Builds and sends a response. Blocks while the user has too much unread output. */
+    /** Waits for the stream to end. Returns false if it is still open after the timeout. */
+boolean awaitEnd(Duration timeout) throws InterruptedException {
+return endSignal.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+}
+
+/** Builds and sends a response. Blocks while the user has too much unread output. */
     void write(Supplier<A> response) {
         if (ended.get()) {
             return;
@@ -122,6 +132,7 @@ final class GrpcWatchStream<A extends MessageLite> {
         boolean first = ended.compareAndSet(false, true);
         unsubscribe();
         permit.close();
+endSignal.countDown();
         return first;
     }
 

@@ -63,12 +63,15 @@ final class ManifestWriter {
         ResourceRequest resourceRequest = applyRequest(object, caller, FIELD_MANAGER, true);
         // Authorize first, so that the error does not reveal whether the object exists.
         authorize(caller, "patch", resourceRequest.key());
-        return store.get(resourceRequest.key(), ReadConsistency.LOCAL).isPresent()
-                ? execute(resourceRequest)
-                : translateErrors(() -> verbs.dryRunCreate(resourceRequest, object));
-    }
+        if (store.get(resourceRequest.key(), ReadConsistency.LOCAL).isPresent()) {
+return execute(resourceRequest);
+}
+// An apply that creates the object ignores the resourceVersion.
+object.withObject("/metadata").remove("resourceVersion");
+return translateErrors(() -> verbs.dryRunCreate(resourceRequest, object));
+}
 
-    /**
+/**
      * Checks an RBAC permission.
      *
      * @throws RpcException if the caller lacks it
@@ -77,7 +80,7 @@ final class ManifestWriter {
         try {
             rbacAuthorizer.require(caller, accessRequest);
         } catch (ApiException e) {
-            throw toRpcException(e);
+            throw RpcException.from(e);
         }
     }
 
@@ -105,12 +108,8 @@ final class ManifestWriter {
         try {
             return request.get();
         } catch (ApiException e) {
-            throw toRpcException(e);
+            throw RpcException.from(e);
         }
-    }
-
-    private static RpcException toRpcException(ApiException e) {
-        return new RpcException(reasonFor(e.status().code()), e.status().message());
     }
 
     /** Builds a forced server-side apply request for the object. */
@@ -149,15 +148,6 @@ final class ManifestWriter {
                         object.toString().getBytes(StandardCharsets.UTF_8),
                         caller);
         return new ResourceRequest(kind, namespace, name, "", request);
-    }
-
-    private static RpcException.Reason reasonFor(int httpCode) {
-        return switch (httpCode) {
-            case 403 -> RpcException.Reason.FORBIDDEN;
-            case 404 -> RpcException.Reason.NOT_FOUND;
-            case 409 -> RpcException.Reason.CONFLICT;
-            default -> RpcException.Reason.INVALID;
-        };
     }
 
     /**

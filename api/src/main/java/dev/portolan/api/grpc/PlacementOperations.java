@@ -97,7 +97,10 @@ public interface PlacementOperations {
             Watcher watcher,
             UserIdentity caller);
 
-    /** A listener for placement decisions. Calls arrive in order, from one thread at a time. */
+    /** Throws {@link RpcException} unless the caller may start or continue a {@link #watch}. */
+void authorizeWatch(Namespace namespace, UserIdentity caller);
+
+/** A listener for placement decisions. Calls arrive in order, from one thread at a time. */
     interface Watcher {
         /**
          * Receives a new or changed placement.

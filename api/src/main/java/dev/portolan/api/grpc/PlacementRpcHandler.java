@@ -33,13 +33,13 @@ import java.util.Optional;
  * the messages.
  */
 final class PlacementRpcHandler implements Service {
-    private final Vertx vertx;
+    
     private final PlacementOperations operations;
     private final GrpcCallExecutor callExecutor;
 
     PlacementRpcHandler(
-            Vertx vertx, PlacementOperations operations, GrpcCallExecutor callExecutor) {
-        this.vertx = vertx;
+             PlacementOperations operations, GrpcCallExecutor callExecutor) {
+        
         this.operations = operations;
         this.callExecutor = callExecutor;
     }
@@ -78,7 +78,7 @@ final class PlacementRpcHandler implements Service {
                 call -> callExecutor.unary(call, operations::rebalance));
         server.callHandler(
                 PlacementServiceGrpcService.Drain, call -> callExecutor.unary(call, this::drain));
-        server.callHandler(PlacementServiceGrpcService.WatchPlacements, this::watch);
+        server.callHandler(PlacementServiceGrpcService.WatchPlacements, call -> callExecutor.watch(call, this::authorizeWatch, this::watch));
     }
 
     private PlaceResponse place(PlaceRequest request, UserIdentity identity) {
@@ -147,25 +147,12 @@ final class PlacementRpcHandler implements Service {
         return DrainResponse.newBuilder().setRevision(revision.value()).build();
     }
 
-    private void watch(GrpcServerRequest<WatchPlacementsRequest, WatchPlacementsResponse> call) {
-        Context context = vertx.getOrCreateContext();
-        UserIdentity identity = callExecutor.caller(call);
-        call.handler(request ->
-                callExecutor.watch(
-                        context,
-                        call,
-                        identity,
-                        responses -> {
-                            Optional<Revision> from =
-                                    request.getFromRevision() == 0
-                                            ? Optional.empty()
-                                            : Optional.of(new Revision(request.getFromRevision()));
-                            responses.attach(
-                                    operations.watch(
-                                            Namespace.of(request.getNamespace()),
-                                            from,
-                                            new PlacementWatchAdapter(responses),
-                                            identity));
-                        }));
-    }
+    private void authorizeWatch(WatchPlacementsRequest request, UserIdentity identity) {
+operations.authorizeWatch(Namespace.of(request.getNamespace()), identity);
+}
+
+private void watch(WatchPlacementsRequest request, UserIdentity identity, GrpcWatchStream<WatchPlacementsResponse> responses) {
+Optional<Revision> from = request.getFromRevision() == 0 ? Optional.empty() : Optional.of(new Revision(request.getFromRevision()));
+responses.attach(operations.watch(Namespace.of(request.getNamespace()), from, new PlacementWatchAdapter(responses), identity));
+}
 }

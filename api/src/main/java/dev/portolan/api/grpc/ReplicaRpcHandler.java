@@ -69,26 +69,11 @@ final class ReplicaRpcHandler implements Service {
 
     @Override
     public void bind(GrpcServer server) {
-        server.callHandler(ReplicaServiceGrpcService.Follow, this::follow);
+        server.callHandler(ReplicaServiceGrpcService.Follow, call -> callExecutor.watch(call, this::authorize, (request, _, responses) -> follow(typesOf(request), responses)));
     }
 
-    private void follow(GrpcServerRequest<FollowRequest, FollowResponse> call) {
-        Context context = vertx.getOrCreateContext();
-        UserIdentity identity = callExecutor.caller(call);
-
-        call.handler(request ->
-                callExecutor.watch(
-                        context,
-                        call,
-                        identity,
-                        responses -> follow(request, identity, responses)));
-    }
-
-    private void follow(
-            FollowRequest request,
-            UserIdentity identity,
-            GrpcWatchStream<FollowResponse> responses) {
-        List<ResourceType> types =
+    private static List<ResourceType> typesOf(FollowRequest request) {
+List<ResourceType> types =
                 request.getTypesList().stream()
                         .map(type -> new ResourceType(type.getGroup(), type.getPlural()))
                         .distinct()
@@ -97,15 +82,17 @@ final class ReplicaRpcHandler implements Service {
             throw new RpcException(
                     RpcException.Reason.INVALID, "types must name at least one resource type");
         }
-        for (ResourceType type : types) {
-            try {
-                rbacAuthorizer.require(
-                        identity, AccessRequest.Resource.of("watch", type, Namespace.NONE));
-            } catch (ApiException e) {
-                throw new RpcException(RpcException.Reason.FORBIDDEN, e.status().message());
-            }
-        }
-        ChangeBatcher batcher = new ChangeBatcher(responses);
+        return types;
+}
+
+private void authorize(FollowRequest request, UserIdentity identity) {
+for (ResourceType type : typesOf(request)) {
+rbacAuthorizer.require(identity, AccessRequest.Resource.of("watch", type, Namespace.NONE));
+}
+}
+
+private void follow(List<ResourceType> types, GrpcWatchStream<FollowResponse> responses) {
+ChangeBatcher batcher = new ChangeBatcher(responses);
         Revision snapshotRevision =
                 store.list(types.getFirst(), Namespace.NONE, ReadConsistency.LOCAL).revision();
         for (ResourceType type : types) {

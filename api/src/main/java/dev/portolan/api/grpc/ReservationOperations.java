@@ -1,5 +1,11 @@
 package dev.portolan.api.grpc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.Json;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.function.Supplier;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.grpc.v1.ReleaseRequest;
@@ -26,12 +32,14 @@ import java.util.Optional;
 
 /**
  * The Reserve and Release calls. A reservation is a stored workload with an expiry annotation: it
- * holds capacity but does not run. Thread-safe.
+ * holds capacity but does not run. Both calls write with a revision precondition, so that they
+ * never stop a workload that was placed in the meantime. Thread-safe.
  */
 final class ReservationOperations {
     private static final long DEFAULT_DURATION_SECONDS = 300;
 
     private static final long MAX_DURATION_SECONDS = 86_400;
+private static final int MAX_ATTEMPTS = 4;
 
     private final ResourceStore store;
     private final ManifestWriter manifestWriter;
@@ -49,6 +57,27 @@ final class ReservationOperations {
     }
 
     ReserveResponse reserve(ReserveRequest request, UserIdentity caller, Placer placer) {
+return retryOnConflict(() -> tryReserve(request, caller, placer));
+}
+
+ReleaseResponse release(ReleaseRequest request, UserIdentity caller) {
+return retryOnConflict(() -> tryRelease(request, caller));
+}
+
+/** Repeats a call after a conflict, which may come from a mere status update. */
+private static <T> T retryOnConflict(Supplier<T> call) {
+for (int attempt = 1; ; attempt++) {
+try {
+return call.get();
+} catch (RpcException e) {
+if (e.reason() != RpcException.Reason.CONFLICT || attempt == MAX_ATTEMPTS) {
+throw e;
+}
+}
+}
+}
+
+private ReserveResponse tryReserve(ReserveRequest request, UserIdentity caller, Placer placer) {
         long seconds = request.getSeconds() == 0 ? DEFAULT_DURATION_SECONDS : request.getSeconds();
         if (seconds > MAX_DURATION_SECONDS) {
             throw new RpcException(
@@ -58,14 +87,23 @@ final class ReservationOperations {
         ResourceRequest applyRequest =
                 manifestWriter.applyRequest(object, caller, ManifestWriter.FIELD_MANAGER, true);
         manifestWriter.authorize(caller, "patch", applyRequest.key());
-        if (store.get(applyRequest.key(), ReadConsistency.LINEARIZABLE)
+        Optional<StoredObject> stored = store.get(applyRequest.key(), ReadConsistency.LINEARIZABLE);
+if (stored
                 .filter(existing -> ReservationAnnotation.expiry(existing.content()).isEmpty())
                 .isPresent()) {
             throw new RpcException(
                     RpcException.Reason.CONFLICT,
                     applyRequest.key() + " already exists and is not a reservation");
         }
-        Instant expiresAt = clock.instant().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
+        if (object.at("/metadata/resourceVersion").asText("").isEmpty()) {
+// No object has revision zero, so an apply with that precondition can only create.
+object.withObject("/metadata").put("resourceVersion", stored.map(StoredObject::revision).orElse(Revision.ZERO).toString());
+}
+JsonNode annotations = object.at("/metadata/annotations");
+if (!annotations.isObject() && !annotations.isNull() && !annotations.isMissingNode()) {
+throw new RpcException(RpcException.Reason.INVALID, "metadata.annotations must be an object");
+}
+Instant expiresAt = clock.instant().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
         object.withObject("/metadata")
                 .withObject("/annotations")
                 .put(ReservationAnnotation.UNTIL_ANNOTATION, expiresAt.toString());
@@ -76,8 +114,8 @@ final class ReservationOperations {
                 .build();
     }
 
-    ReleaseResponse release(ReleaseRequest request, UserIdentity caller) {
-        WorkloadRef workload = PlacementProtos.convertReference(request.getWorkload());
+    private ReleaseResponse tryRelease(ReleaseRequest request, UserIdentity caller) {
+WorkloadRef workload = PlacementProtos.convertReference(request.getWorkload());
         ServedKind kind = manifestWriter.resolveKind(workload.apiVersion(), workload.kind());
         ResourceKey key = new ResourceKey(kind.type(), workload.namespace(), workload.name());
         manifestWriter.authorize(caller, "delete", key);
@@ -87,7 +125,9 @@ final class ReservationOperations {
             throw new RpcException(
                     RpcException.Reason.NOT_FOUND, "there is no reservation for " + key);
         }
-        ResourceRequest resourceRequest =
+        ObjectNode options = Json.mapper().createObjectNode();
+options.putObject("preconditions").put("resourceVersion", stored.orElseThrow().revision().toString());
+ResourceRequest resourceRequest =
                 new ResourceRequest(
                         kind,
                         key.namespace(),
@@ -97,10 +137,9 @@ final class ReservationOperations {
                                 "DELETE",
                                 "/" + key.name(),
                                 Map.of(),
-                                "application/json",
-                                "",
+                                "application/json", "application/json",
                                 ManifestWriter.FIELD_MANAGER,
-                                new byte[0],
+                                options.toString().getBytes(UTF_8),
                                 caller));
         var _ = manifestWriter.execute(resourceRequest);
         return ReleaseResponse.getDefaultInstance();

@@ -1,5 +1,7 @@
 package dev.portolan.api.grpc;
 
+import dev.portolan.api.kube.protocol.ApiException;
+
 /**
  * Thrown to reject a gRPC call. The message is sent to the client, and the reason determines the
  * status code.
@@ -17,7 +19,10 @@ public final class RpcException extends RuntimeException {
         EXISTS,
         /** No policy selects the object. */
         NOT_SELECTED,
-        /** The caller lacks a required permission. */
+        /** The credentials are no longer valid. */
+UNAUTHENTICATED,
+
+/** The caller lacks a required permission. */
         FORBIDDEN,
         /** The request conflicts with the current state or a concurrent change. */
         CONFLICT,
@@ -36,7 +41,18 @@ public final class RpcException extends RuntimeException {
         this.reason = reason;
     }
 
-    public Reason reason() {
+    /** Converts an error of the Kubernetes API. */
+static RpcException from(ApiException error) {
+Reason reason = switch (error.status().code()) {
+case 403 -> Reason.FORBIDDEN;
+case 404 -> Reason.NOT_FOUND;
+case 409 -> Reason.CONFLICT;
+default -> Reason.INVALID;
+};
+return new RpcException(reason, error.status().message());
+}
+
+public Reason reason() {
         return reason;
     }
 }

@@ -212,11 +212,16 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
             Optional<Revision> afterRevision,
             Watcher watcher,
             UserIdentity caller) {
-        authorizeRead("watch", namespace, caller);
+        authorizeWatch(namespace, caller);
         return placementReader.watch(namespace, afterRevision, watcher);
     }
 
-    private static void requireBatchSize(int count, String items) {
+    @Override
+public void authorizeWatch(Namespace namespace, UserIdentity caller) {
+authorizeRead("watch", namespace, caller);
+}
+
+private static void requireBatchSize(int count, String items) {
         if (count > MAX_BATCH_SIZE) {
             throw new RpcException(
                     RpcException.Reason.INVALID,

@@ -35,26 +35,50 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         children = Collections.unmodifiableSortedMap(retained);
     }
 
-    static final class Builder {
-        private final TreeSet<PathElement> members = new TreeSet<>();
-        private final TreeMap<PathElement, Builder> children = new TreeMap<>();
+    /**
+ * Collects the paths of a depth-first walk. Each path resumes from the prefix that it shares with
+ * the previous one; otherwise a long list key would be compared once for every value below it.
+ */
+static final class Builder {
+private final Node root = new Node();
 
-        void add(List<PathElement> path) {
-            Builder node = this;
-            for (PathElement element : path.subList(0, path.size() - 1)) {
-                node = node.children.computeIfAbsent(element, s -> new Builder());
-            }
-            node.members.add(path.getLast());
-        }
+/** The nodes along the previous path, starting with the root. */
+private final List<Node> nodes = new ArrayList<>(List.of(root));
 
-        FieldSet build() {
-            TreeMap<PathElement, FieldSet> built = new TreeMap<>();
-            children.forEach((element, child) -> built.put(element, child.build()));
-            return new FieldSet(members, built);
-        }
-    }
+private List<PathElement> previous = List.of();
 
-    static FieldSet of(List<List<PathElement>> paths) {
+@SuppressWarnings("ReferenceEquality") // Comparing the text is the cost to avoid.
+void add(List<PathElement> path) {
+int parents = path.size() - 1;
+int shared = 0;
+while (shared < Math.min(parents, nodes.size() - 1) && path.get(shared) == previous.get(shared)) {
+shared++;
+}
+nodes.subList(shared + 1, nodes.size()).clear();
+for (PathElement element : path.subList(shared, parents)) {
+nodes.add(nodes.getLast().children.computeIfAbsent(element, _ -> new Node()));
+}
+nodes.getLast().members.add(path.getLast());
+previous = path;
+}
+
+FieldSet build() {
+return root.build();
+}
+}
+
+private static final class Node {
+private final TreeSet<PathElement> members = new TreeSet<>();
+private final TreeMap<PathElement, Node> children = new TreeMap<>();
+
+FieldSet build() {
+TreeMap<PathElement, FieldSet> built = new TreeMap<>();
+children.forEach((element, child) -> built.put(element, child.build()));
+return new FieldSet(members, built);
+}
+}
+
+static FieldSet of(List<List<PathElement>> paths) {
         Builder builder = new Builder();
         paths.forEach(builder::add);
         return builder.build();

@@ -20,7 +20,7 @@ public final class JsonMergePatch {
             if (!patch.isObject()) {
                 throw PatchException.malformed("a merge patch must be a JSON object");
             }
-            return (ObjectNode) merge(target, patch);
+            return (ObjectNode) merge(target.deepCopy(), patch);
         });
     }
 
@@ -29,7 +29,7 @@ public final class JsonMergePatch {
             return patch.deepCopy();
         }
         ObjectNode merged =
-                target.isObject() ? target.deepCopy() : JsonNodeFactory.instance.objectNode();
+                target instanceof ObjectNode object ? object : JsonNodeFactory.instance.objectNode();
         for (Map.Entry<String, JsonNode> entry : patch.properties()) {
             if (entry.getValue().isNull()) {
                 merged.remove(entry.getKey());

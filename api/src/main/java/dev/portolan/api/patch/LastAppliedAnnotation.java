@@ -19,7 +19,7 @@ final class LastAppliedAnnotation {
     private LastAppliedAnnotation() {}
 
     /**
-     * Returns the fields recorded in the annotation, plus the annotation itself. The set is empty
+     * Returns the fields that still have the value recorded in the annotation, plus the annotation itself. The set is empty
      * without a valid annotation.
      */
     static FieldSet fields(Schema schema, JsonNode live) {
@@ -35,7 +35,8 @@ final class LastAppliedAnnotation {
                                         PathElement.field("metadata"),
                                         PathElement.field("annotations"),
                                         PathElement.field(ANNOTATION))));
-        return FieldSetCollector.collect(schema, config).union(annotation);
+        FieldDiff drift = FieldDiffer.compare(schema, config, live);
+return FieldSetCollector.collect(schema, config).difference(drift.modified()).difference(drift.removed()).union(annotation);
     }
 
     /** Writes {@code config} to the annotation if the object already has it. */

@@ -1,5 +1,7 @@
 package dev.portolan.api.schema;
 
+import java.util.regex.Matcher;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.schema.Schema.Scalar;
@@ -90,7 +92,7 @@ final class ScalarValidator {
             return invalid(value, "must have at most " + MAX_PATTERN_INPUT_LENGTH + " characters");
         }
         if (scalar.pattern().isPresent()
-                && !scalar.pattern().get().matcher(value.asText()).find()) {
+                && !matches(scalar.pattern().get(), value.asText())) {
             return invalid(value, "must match " + scalar.pattern().get());
         }
         return switch (scalar.format()) {
@@ -132,7 +134,13 @@ final class ScalarValidator {
         return Optional.empty();
     }
 
-    private static boolean isQuantity(String text) {
+    /** Matches as Go does. In Java, {@code $} also matches before a final line break. */
+private static boolean matches(Pattern pattern, String text) {
+Matcher matcher = pattern.matcher(text);
+return matcher.find() && (matcher.end() == text.length() || !matcher.requireEnd());
+}
+
+private static boolean isQuantity(String text) {
         try {
             Quantity.parse(text);
             return true;

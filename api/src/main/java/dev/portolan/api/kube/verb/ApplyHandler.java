@@ -68,12 +68,19 @@ final class ApplyHandler {
         AdmissionPipeline.Decoded decoded =
                 pipeline.decode(resourceRequest.kind(), body, resourceRequest.request());
         ObjectNode config = decoded.object();
+retainWritableFields(resourceRequest, config);
         List<String> warnings = decoded.warnings();
         for (int attempt = resourceRequest.isDryRun() ? 1 : 0;
                 attempt < OptimisticStore.MAX_ATTEMPTS;
                 attempt++) {
             Optional<StoredObject> current = store.readForAttempt(resourceRequest.key(), attempt);
-            Optional<ApiResponse.Buffered> response =
+            if (current.isPresent() && !matchesResourceVersion(config, current.get())) {
+if (attempt == 0) {
+continue; // The local copy may be stale. Retry with a linearizable read.
+}
+throw ApiErrors.staleResourceVersion(resourceRequest.key());
+}
+Optional<ApiResponse.Buffered> response =
                     current.isPresent()
                             ? update(resourceRequest, current.get(), config, warnings)
                             : create(resourceRequest, config, warnings);
@@ -84,7 +91,22 @@ final class ApplyHandler {
         throw ApiErrors.staleResourceVersion(resourceRequest.key());
     }
 
-    private Optional<ApiResponse.Buffered> create(
+    /** Drops the fields that the request cannot write, so that it does not take their ownership. */
+private static void retainWritableFields(ResourceRequest resourceRequest, ObjectNode config) {
+if (resourceRequest.isStatus()) {
+config.retain("apiVersion", "kind", "metadata", "status");
+config.withObject("/metadata").retain("name", "namespace", "uid", "resourceVersion");
+} else if (resourceRequest.kind().hasStatus()) {
+config.remove("status");
+}
+}
+
+private static boolean matchesResourceVersion(ObjectNode config, StoredObject current) {
+String expected = config.path("metadata").path("resourceVersion").asText();
+return expected.isEmpty() || expected.equals(current.revision().toString());
+}
+
+private Optional<ApiResponse.Buffered> create(
             ResourceRequest resourceRequest, ObjectNode config, List<String> warnings) {
         if (!resourceRequest.subresource().isEmpty()) {
             throw ApiErrors.notFound(resourceRequest.key());
@@ -114,10 +136,6 @@ final class ApplyHandler {
             StoredObject current,
             ObjectNode config,
             List<String> warnings) {
-        String expectedVersion = config.path("metadata").path("resourceVersion").asText();
-        if (!expectedVersion.isEmpty() && !expectedVersion.equals(current.revision().toString())) {
-            throw ApiErrors.staleResourceVersion(resourceRequest.key());
-        }
         Instant now = clock.instant();
         Document old = current.content();
         Document applied = mergeConfig(resourceRequest, Optional.of(old), config, now);

@@ -86,7 +86,10 @@ final class DeleteHandler {
         }
         DeleteOptions options = DeleteOptions.of(resourceRequest);
         ListPage page = readHandler.page(resourceRequest);
-        page.items().forEach(options::checkPreconditions);
+        for (StoredObject object : page.items()) {
+authorizer.authorizeDelete(resourceRequest.request().caller(), object);
+options.checkPreconditions(object);
+}
         List<StoredObject> deleted = new ArrayList<>();
         for (StoredObject object : page.items()) {
             try {
@@ -109,7 +112,8 @@ final class DeleteHandler {
                 && PROTECTED_NAMESPACES.contains(key.name())) {
             throw ApiErrors.forbidden(key, "this namespace may not be deleted");
         }
-        for (int attempt = options.dryRun() ? 1 : 0;
+        // A stale local copy would fail a precondition that holds.
+for (int attempt = options.dryRun() || options.hasPreconditions() ? 1 : 0;
                 attempt < OptimisticStore.MAX_ATTEMPTS;
                 attempt++) {
             StoredObject current =

@@ -63,8 +63,12 @@ record DeleteOptions(
         };
     }
 
-    /**
-     * Checks the preconditions against an object.
+    boolean hasPreconditions() {
+return !uid.isEmpty() || !resourceVersion.isEmpty();
+}
+
+/**
+ * Checks the preconditions against an object.
      *
      * @throws ApiException 409 if one fails
      */

@@ -51,11 +51,7 @@ final class KindNormalizer {
 
     private static void normalizeNamespace(ObjectNode namespace) {
         ObjectNode metadata = (ObjectNode) namespace.get("metadata");
-        if (!(metadata.get("labels") instanceof ObjectNode)) {
-            metadata.putObject("labels");
-        }
-        ((ObjectNode) metadata.get("labels"))
-                .put("kubernetes.io/metadata.name", metadata.path("name").asText());
+        MetadataRules.objectField(metadata, "labels").put("kubernetes.io/metadata.name", metadata.path("name").asText());
         if (!(namespace.get("status") instanceof ObjectNode)) {
             namespace.putObject("status").put("phase", "Active");
         }
@@ -63,15 +59,14 @@ final class KindNormalizer {
 
     /** Moves the write-only {@code stringData} into {@code data}, encoded as Base64. */
     private static void encodeStringData(ObjectNode secret) {
-        JsonNode stringData = secret.remove("stringData");
-        if (!(stringData instanceof ObjectNode entries)) {
-            return;
-        }
-        if (!(secret.get("data") instanceof ObjectNode)) {
-            secret.putObject("data");
-        }
-        ObjectNode data = (ObjectNode) secret.get("data");
-        entries.properties()
+        if (!secret.hasNonNull("stringData")) {
+secret.remove("stringData");
+return;
+}
+ObjectNode entries = MetadataRules.objectField(secret, "stringData");
+ObjectNode data = MetadataRules.objectField(secret, "data");
+secret.remove("stringData");
+entries.properties()
                 .forEach(entry ->
                         data.put(
                                 entry.getKey(),

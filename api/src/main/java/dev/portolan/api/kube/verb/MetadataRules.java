@@ -44,16 +44,13 @@ final class MetadataRules {
         requireEqual("API version", object.path("apiVersion").asText(), kind.apiVersion());
         requireEqual("kind", object.path("kind").asText(), kind.kind());
         object.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
-        if (!(object.path("metadata") instanceof ObjectNode)) {
-            object.putObject("metadata");
-        }
-        ObjectNode metadata = (ObjectNode) object.get("metadata");
-        // Clients render absent times as null, and absent maps as empty ones.
+        ObjectNode metadata = objectField(object, "metadata");
+// Clients render absent times as null, and absent maps as empty ones.
         metadata.properties()
                 .removeIf(entry ->
                         entry.getValue().isNull()
                                 || (MAP_FIELDS.contains(entry.getKey())
-                                        && entry.getValue().isEmpty()));
+                                        && entry.getValue().isObject() && entry.getValue().isEmpty()));
         String namespace = metadata.path("namespace").asText();
         if (!kind.namespaced()) {
             metadata.remove("namespace");
@@ -81,7 +78,19 @@ final class MetadataRules {
         }
     }
 
-    private static void requireEqual(String fieldName, String actual, String required) {
+    /**
+ * Returns the object in a field, and creates it if the field is absent or null.
+ *
+ * @throws ApiException 400 if the field has another type
+ */
+static ObjectNode objectField(ObjectNode parent, String field) {
+if (parent.hasNonNull(field) && !parent.get(field).isObject()) {
+throw ApiErrors.badRequest(field + " must be an object");
+}
+return parent.withObjectProperty(field);
+}
+
+private static void requireEqual(String fieldName, String actual, String required) {
         if (!actual.isEmpty() && !actual.equals(required)) {
             throw ApiErrors.badRequest(
                     "the "

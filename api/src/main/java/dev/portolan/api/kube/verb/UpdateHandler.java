@@ -1,5 +1,8 @@
 package dev.portolan.api.kube.verb;
 
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.protocol.ApiErrors;
@@ -115,7 +118,7 @@ final class UpdateHandler {
 
     /**
      * Stores the next state, unless this is a dry run. A terminating object without finalizers is
-     * removed instead.
+     * removed instead; a namespace only once it is empty.
      *
      * @return empty if a concurrent write came first
      */
@@ -126,7 +129,12 @@ final class UpdateHandler {
             return Optional.of(
                     new StoredObject(current.key(), current.created(), current.revision(), next));
         }
-        if (MetadataRules.isTerminating(next) && MetadataRules.finalizers(next).isEmpty()) {
+        if (current.key().type().equals(ResourceType.NAMESPACES) && MetadataRules.isTerminating(next)) {
+Optional<StoredObject> replaced = store.tryReplace(current, next);
+namespaceDeleter.finishDeletionIfEmpty(Namespace.of(current.key().name()));
+return replaced;
+}
+if (MetadataRules.isTerminating(next) && MetadataRules.finalizers(next).isEmpty()) {
             Optional<StoredObject> removed = store.tryRemove(current);
             removed.ifPresent(
                     object -> namespaceDeleter.finishDeletionIfEmpty(object.key().namespace()));

@@ -57,8 +57,7 @@ record WatchOptions(
         boolean bookmarks = request.flag("allowWatchBookmarks");
         return new WatchOptions(
                 ListSelector.of(request, type),
-                startAfter,
-                revision.isEmpty(),
+                startAfter, !revision.equals(Optional.of(Revision.ZERO)),
                 bookmarks,
                 sendInitialEvents && bookmarks,
                 request.parameter("timeoutSeconds")
