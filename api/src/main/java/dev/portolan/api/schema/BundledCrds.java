@@ -36,10 +36,6 @@ final class BundledCrds {
         return names.stream().flatMap(name -> read(name).stream()).toList();
     }
 
-    /** Returns the description of a shared definition, or an empty string. */
-    static String description(String definition) {
-        return SHARED_DEFINITIONS.path(definition).path("description").asText();
-    }
 
     private static List<ServedKind> read(String name) {
         return CrdParser.parse(
@@ -61,7 +57,11 @@ final class BundledCrds {
 
     /** Reads {@code kinds/NAME.yaml} into a tree that the caller may modify. */
     static ObjectNode load(String name) {
-        String file = "kinds/" + name + ".yaml";
+        return loadYaml("kinds/" + name + ".yaml");
+}
+
+/** Reads a YAML resource, given its path relative to this package. */
+static ObjectNode loadYaml(String file) {
         try (InputStream in =
                 Objects.requireNonNull(BundledCrds.class.getResourceAsStream(file), file)) {
             return (ObjectNode) YAML.readTree(in);

@@ -27,7 +27,7 @@ public final class CrdColumnFunctions {
                     text("policyReplicas", CrdColumnFunctions::replicaRule),
                     text("quotaUsed", o -> TableCells.orNone(ClusterColumns.quotaUsage(o, false))),
                     text("quotaClusters", CrdColumnFunctions::quotaClusters),
-                    text("placementWorkload", CrdColumnFunctions::workload),
+                    text("placementWorkload", o -> ClusterColumns.objectReference(o.at("spec", "workload"))),
                     text("placementClusters", CrdColumnFunctions::placementClusters),
                     text("placementReady", CrdColumnFunctions::placementReady),
                     text("serviceReady", CrdColumnFunctions::readyEndpoints),
@@ -100,12 +100,6 @@ public final class CrdColumnFunctions {
                 : "Divide/" + rule.path("division").asText("Capacity");
     }
 
-    private static String workload(Document placement) {
-        JsonNode workload = placement.at("spec", "workload");
-        return workload.path("kind").asText().toLowerCase(Locale.ROOT)
-                + "/"
-                + workload.path("name").asText();
-    }
 
     /**
      * Formats replicas per cluster, such as {@code aws-frankfurt=2,gcp-london=1}, or only the

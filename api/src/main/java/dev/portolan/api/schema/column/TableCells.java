@@ -1,5 +1,7 @@
 package dev.portolan.api.schema.column;
 
+import org.xbill.DNS.Name;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.LongNode;
@@ -19,7 +21,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Factories for printer columns, and formatters that print ages, lists and selectors as kubectl
+ * The Name and Age columns, and formatters that print ages, lists and selectors as kubectl
  * does.
  */
 public final class TableCells {
@@ -100,57 +102,10 @@ public final class TableCells {
         return small == 0 ? large + unit : large + unit + small + smallUnit;
     }
 
-    /** Returns a string column. */
-    static PrinterColumn text(String name, String description, Function<Document, String> value) {
-        return new PrinterColumn(
-                name,
-                "string",
-                "",
-                0,
-                description,
-                (object, now) -> TextNode.valueOf(value.apply(object)));
-    }
 
-    /** Returns a string column that is shown only with {@code -o wide}. */
-    static PrinterColumn wide(String name, String description, Function<Document, String> value) {
-        return new PrinterColumn(
-                name,
-                "string",
-                "",
-                1,
-                description,
-                (object, now) -> TextNode.valueOf(value.apply(object)));
-    }
 
-    /** Returns an integer column. */
-    static PrinterColumn number(String name, String description, ToLongFunction<Document> value) {
-        return new PrinterColumn(
-                name,
-                "integer",
-                "",
-                0,
-                description,
-                (object, now) -> integerNode(value.applyAsLong(object)));
-    }
 
-    private static JsonNode integerNode(long value) {
-        return value == (int) value ? IntNode.valueOf((int) value) : LongNode.valueOf(value);
-    }
 
-    /** Returns a column that shows the time elapsed since a timestamp in the object. */
-    static PrinterColumn since(
-            String name, int priority, String description, Function<Document, JsonNode> time) {
-        return new PrinterColumn(
-                name,
-                "string",
-                "",
-                priority,
-                description,
-                (object, now) -> {
-                    JsonNode value = time.apply(object);
-                    return value.isTextual() ? age(value, now) : TextNode.valueOf(NONE);
-                });
-    }
 
     /** Returns the text, or {@code <none>} if it is empty. */
     static String orNone(String text) {
@@ -162,7 +117,7 @@ public final class TableCells {
         return orNone(join(values, JsonNode::asText));
     }
 
-    static String join(JsonNode values, Function<JsonNode, String> text) {
+    static String join(Iterable<JsonNode> values, Function<JsonNode, String> text) {
         StringBuilder joined = new StringBuilder();
         for (JsonNode value : values) {
             joined.append(joined.isEmpty() ? "" : ",").append(text.apply(value));
@@ -212,7 +167,4 @@ public final class TableCells {
         return "";
     }
 
-    static JsonNode nothing() {
-        return NullNode.getInstance();
-    }
 }
