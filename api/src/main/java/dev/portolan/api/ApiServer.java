@@ -1,5 +1,6 @@
 package dev.portolan.api;
 
+import com.google.common.base.Suppliers;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;
@@ -77,7 +78,7 @@ public final class ApiServer implements AutoCloseable {
                         new ApiDiscoveryHandler(
                                 kinds,
                                 options.kubernetesVersion(),
-                                MemoizingSupplier.of(() -> OpenApiDocuments.of(kinds))),
+                                Suppliers.memoize(() -> OpenApiDocuments.of(kinds))),
                         new VerbDispatcher(
                                 store,
                                 options.admissions(),

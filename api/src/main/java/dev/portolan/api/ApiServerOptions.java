@@ -47,9 +47,7 @@ public record ApiServerOptions(
                 name, endpoint, KUBERNETES_VERSION, false, List.of(), List.of());
     }
 
-    public ApiServerOptions withServerNames(List<String> names) {
-        return withEndpoint(endpoint.withServerNames(names));
-    }
+    
 
     public ApiServerOptions withTokens(BearerTokens tokens) {
         return withEndpoint(endpoint.withTokens(tokens));

@@ -1,5 +1,6 @@
 package dev.portolan.members;
 
+import com.google.common.hash.Hashing;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
@@ -123,12 +124,7 @@ public final class ManagedMetadata {
     }
 
     private static String digest(Document content) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(content.toBytes());
-            return HexFormat.of().formatHex(hash, 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return Hashing.sha256().hashBytes(content.toBytes()).toString().substring(0, 16);
     }
 
     /** Returns the value of {@link #CONTENT_DIGEST}, or an empty string. */

@@ -1,5 +1,6 @@
 package dev.portolan.api.schema;
 
+import com.google.common.hash.Hashing;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -214,11 +215,6 @@ final class OpenApiRenderer {
     }
 
     private static String sha256(byte[] content) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
-            return HexFormat.of().formatHex(digest).toUpperCase(Locale.ROOT);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        return Hashing.sha256().hashBytes(content).toString().toUpperCase(Locale.ROOT);
     }
 }

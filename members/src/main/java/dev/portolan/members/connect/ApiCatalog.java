@@ -130,13 +130,6 @@ public record ApiCatalog(List<Resource> resources) {
                 .findFirst();
     }
 
-    /** Returns the key of an object, or empty if its kind is not served. */
-    public Optional<ResourceKey> keyOf(Document object) {
-        return find(object.apiVersion(), object.kind())
-                .map(resource ->
-                        new ResourceKey(resource.type(), object.namespace(), object.name()));
-    }
-
     /** Returns all kinds, as {@code group/version/Kind} ({@code v1/Kind} for the core group). */
     public Set<String> kinds() {
         Set<String> kinds = new TreeSet<>();

@@ -1,5 +1,6 @@
 package dev.portolan.members.connect;
 
+import com.google.common.hash.Hashing;
 import dev.portolan.model.resource.Document;
 
 import java.nio.charset.StandardCharsets;
@@ -26,14 +27,7 @@ public record ConnectionFingerprint(String digest) {
                         + member.at("spec", "credentialsRef")
                         + secret.map(found -> " " + found.at("data") + " " + found.at("stringData"))
                                 .orElse("");
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(parts.getBytes(StandardCharsets.UTF_8));
-            return new ConnectionFingerprint(HexFormat.of().formatHex(digest));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return new ConnectionFingerprint(Hashing.sha256().hashString(parts, StandardCharsets.UTF_8).toString());
     }
 
     @Override

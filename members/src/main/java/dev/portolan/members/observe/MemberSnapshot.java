@@ -24,7 +24,7 @@ public record MemberSnapshot(
         Map<ResourceType, Map<ResourceKey, Document>> objects,
         boolean synced,
         Map<ResourceType, String> unwatchableTypes) {
-    public static final MemberSnapshot EMPTY = new MemberSnapshot(Map.of(), false);
+    
 
     public MemberSnapshot {
         Map<ResourceType, Map<ResourceKey, Document>> copy = new HashMap<>();

@@ -1,5 +1,6 @@
 package dev.portolan.members.pull;
 
+import com.google.common.hash.Hashing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.members.connect.SecretData;
@@ -50,12 +51,7 @@ public record JoinToken(String value) {
     }
 
     String digest() {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(value.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return Hashing.sha256().hashString(value, UTF_8).toString();
     }
 
     @Override

@@ -38,7 +38,7 @@ public final class MemberStatusReporter {
     /** The minimum delay before a pass, so that one pass handles a burst of changes. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
-    /** Transactions that share one log entry, and so one fsync and one round of replication. */
+    /** Writes that share one log entry, and so one fsync and one round of replication. */
     private static final int BATCH_SIZE = 32;
 
     private static final Duration MAX_DEBOUNCE = Duration.ofMillis(750);
@@ -112,16 +112,16 @@ public final class MemberStatusReporter {
         try {
             FederationSnapshot snapshot = snapshots.get();
             Instant now = clock.instant();
-            List<List<Write>> transactions = planner.plan(snapshot, statusCache.all(), now);
+            List<Write> writes = planner.plan(snapshot, statusCache.all(), now);
             var latencies =
                     snapshot.members().values().stream()
                             .flatMap(member -> member.cluster().status().latency().stream());
             nextPassIn = LatencyDamping.untilNextHoldEnds(latencies, now, resyncInterval);
             debouncer.afterPass();
-            if (!writeAll(transactions, store::write, this::reportTooLarge)) {
+            if (!writeAll(writes, store::write, this::reportTooLarge)) {
                 wakeSignal.raise();
             }
-            if (!transactions.isEmpty()) {
+            if (!writes.isEmpty()) {
                 snapshots.invalidate();
             }
             return true;
@@ -150,32 +150,32 @@ public final class MemberStatusReporter {
      * Writes in order and in batches. A conflict on a MemberCluster ends the pass: if Placements
      * were written after it, the capacity that their pods use would still look free.
      *
-     * @return true if no transaction had a conflict
+     * @return true if no write had a conflict
      */
     static boolean writeAll(
-            List<List<Write>> transactions,
+            List<Write> writes,
             Function<List<Write>, WriteOutcome> store,
             BiConsumer<ResourceKey, StoreException> onTooLarge) {
         boolean allWritten = true;
-        for (var batch : transactions.stream().gather(Gatherers.windowFixed(BATCH_SIZE)).toList()) {
+        for (var batch : writes.stream().gather(Gatherers.windowFixed(BATCH_SIZE)).toList()) {
             if (batch.size() > 1 && tryWriteBatch(batch, store)) {
                 continue;
             }
-            for (List<Write> transaction : batch) {
+            for (Write write : batch) {
                 WriteOutcome outcome;
                 try {
-                    outcome = store.apply(transaction);
+                    outcome = store.apply(List.of(write));
                 } catch (StoreException e) {
                     if (e.reason() != StoreException.Reason.TOO_LARGE) {
                         throw e;
                     }
-                    onTooLarge.accept(transaction.getFirst().key(), e);
+                    onTooLarge.accept(write.key(), e);
                     continue;
                 }
                 if (!(outcome instanceof WriteOutcome.Written)) {
                     LOG.debug("event=report-conflict outcome=\"{}\"", outcome);
                     allWritten = false;
-                    if (transaction.stream().anyMatch(MemberStatusReporter::isMemberClusterWrite)) {
+                    if (write.key().type().equals(ResourceType.MEMBER_CLUSTERS)) {
                         return false;
                     }
                 }
@@ -186,11 +186,11 @@ public final class MemberStatusReporter {
 
     /**
      * Writes a batch as one transaction. Returns false if nothing was written; the caller then
-     * writes each transaction separately.
+     * writes each object separately.
      */
     private static boolean tryWriteBatch(
-            List<List<Write>> batch, Function<List<Write>, WriteOutcome> store) {
-        List<Write> writes = batch.stream().flatMap(List::stream).toList();
+            List<Write> writes, Function<List<Write>, WriteOutcome> store) {
+        
         try {
             return writes.stream().map(Write::key).distinct().count() == writes.size()
                     && store.apply(writes) instanceof WriteOutcome.Written;
@@ -202,7 +202,4 @@ public final class MemberStatusReporter {
         }
     }
 
-    private static boolean isMemberClusterWrite(Write write) {
-        return write.key().type().equals(ResourceType.MEMBER_CLUSTERS);
     }
-}

@@ -43,13 +43,12 @@ final class StatusReportPlanner {
         this.options = options;
     }
 
-    /** Returns atomic transactions in the order in which they must be written. */
-    List<List<Write>> plan(
+    /** Returns the writes in the order in which they must be made. */
+    List<Write> plan(
             FederationSnapshot snapshot, Map<ClusterName, MemberView> views, Instant now) {
         manifests.startPass();
-        List<List<Write>> transactions = new ArrayList<>();
-        serviceWrites(snapshot, views, now).forEach(write -> transactions.add(List.of(write)));
-        var servingRule =
+        List<Write> writes = new ArrayList<>(serviceWrites(snapshot, views, now));
+var servingRule =
                 new ServingRule(
                         snapshot.members().values().stream()
                                 .map(FederationSnapshot.Member::cluster)
@@ -73,8 +72,8 @@ final class StatusReportPlanner {
                                         placedTypes.getOrDefault(name, Set.of()),
                                         now)
                                 .ifPresent(changed ->
-                                        transactions.add(
-                                                List.of(update(member.object(), changed))));
+                                        writes.add(
+                                                update(member.object(), changed)));
                     }
                 });
         snapshot.placements()
@@ -84,17 +83,16 @@ final class StatusReportPlanner {
                                 placed.object(),
                                 () ->
                                         planPlacementStatus(
-                                                snapshot, placed, views, now, transactions)));
+                                                snapshot, placed, views, now, writes)));
         snapshot.statusTemplates()
                 .forEach(template ->
                         setAside.runIsolated(
                                 template,
                                 () ->
                                         templateStatusWrite(snapshot, template, views, now)
-                                                .ifPresent(write ->
-                                                        transactions.add(List.of(write)))));
-        importWrites(snapshot, now).forEach(write -> transactions.add(List.of(write)));
-        return transactions;
+                                                .ifPresent(writes::add)));
+        writes.addAll(importWrites(snapshot, now));
+        return writes;
     }
 
     List<Write> serviceWrites(
@@ -138,7 +136,7 @@ final class StatusReportPlanner {
             FederationSnapshot.StoredPlacement placed,
             Map<ClusterName, MemberView> views,
             Instant now,
-            List<List<Write>> transactions) {
+            List<Write> writes) {
         DesiredObject desired = snapshot.intents().byKey().get(placed.workload());
         if (desired == null) {
             return;
@@ -151,7 +149,7 @@ final class StatusReportPlanner {
                         views,
                         upToDate,
                         now)
-                .ifPresent(changed -> transactions.add(List.of(update(placed.object(), changed))));
+                .ifPresent(changed -> writes.add(update(placed.object(), changed)));
     }
 
     private Optional<Write> templateStatusWrite(

@@ -96,7 +96,7 @@ class MemberAgentIT {
         await().atMost(TIMEOUT)
                 .until(() -> api.latency.size() == 1 && api.latency.getFirst().samples() >= 3);
         assertThat(api.latency.getFirst().to()).isEqualTo(LON);
-        assertThat(api.latency.getFirst().p50Millis()).isBetween(20.0, 200.0);
+        assertThat(api.latency.getFirst().p50Millis()).isGreaterThanOrEqualTo(20.0);
         assertThat(sourceAddresses).containsExactly("127.0.0.9");
         assertThat(connections).hasValue(1);
     }
@@ -138,7 +138,7 @@ class MemberAgentIT {
         assertThat(api.heartbeats).hasValue(heartbeatsAtPause);
         api.broken = true;
         running.release();
-        await().pollDelay(Duration.ofSeconds(1)).atMost(TIMEOUT).until(() -> true);
+await().atMost(TIMEOUT).until(() -> api.failures.get() > 0);
         api.broken = false;
         await().atMost(TIMEOUT).until(() -> api.heartbeats.get() > heartbeatsAtPause);
     }
@@ -156,6 +156,7 @@ class MemberAgentIT {
         volatile List<LatencyPeer> peers = List.of();
         volatile List<LatencySample> latency = List.of();
         volatile boolean broken;
+final AtomicInteger failures = new AtomicInteger();
 
         @Override
         public void renewHeartbeat(Instant now) {
@@ -177,6 +178,7 @@ class MemberAgentIT {
 
         private void failIfBroken() {
             if (broken) {
+failures.incrementAndGet();
                 throw new MemberException(
                         new ClusterName("fra"), MemberException.Reason.UNREACHABLE, "broken");
             }

@@ -38,7 +38,7 @@ class MemberStatusReporterTest {
         List<List<Write>> log = new ArrayList<>();
 
         MemberStatusReporter.writeAll(
-                List.of(List.of(SERVICE), List.of(MEMBER), List.of(PLACEMENT)),
+                List.of(SERVICE, MEMBER, PLACEMENT),
                 writes -> {
                     if (writes.size() > maxWritesPerEntry) {
                         throw new StoreException(StoreException.Reason.TOO_LARGE, "too large");
@@ -61,7 +61,7 @@ class MemberStatusReporterTest {
         List<Write> written = new ArrayList<>();
         List<ResourceKey> skipped = new ArrayList<>();
         MemberStatusReporter.writeAll(
-                List.of(List.of(SERVICE), List.of(MEMBER), List.of(PLACEMENT)),
+                List.of(SERVICE, MEMBER, PLACEMENT),
                 writes -> {
                     if (writes.contains(SERVICE)) {
                         throw new StoreException(StoreException.Reason.TOO_LARGE, "too large");
@@ -79,7 +79,7 @@ class MemberStatusReporterTest {
         List<Write> written = new ArrayList<>();
         boolean allWritten =
                 MemberStatusReporter.writeAll(
-                        List.of(List.of(SERVICE), List.of(MEMBER), List.of(PLACEMENT)),
+                        List.of(SERVICE, MEMBER, PLACEMENT),
                         transaction -> {
                             if (transaction.contains(conflicting)) {
                                 return new WriteOutcome.NotFound(conflicting.key());
