@@ -1,5 +1,7 @@
 package dev.portolan.members.connect;
 
+import java.util.Optional;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -246,4 +248,16 @@ public final class MemberApi {
     private MemberException unreachable(String message, Throwable cause) {
         return new MemberException(member, MemberException.Reason.UNREACHABLE, message, cause);
     }
+
+/** Returns the body, or empty for a 404. Throws {@link MemberException} for any other error. */
+    Optional<Document> bodyIfFound(Response response, String action) {
+        if (response.code() == 404) {
+            return Optional.empty();
+        }
+        if (!response.isSuccess()) {
+            throw refused(action, response);
+        }
+        return Optional.of(response.body());
+    }
+
 }

@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class MemberConnection implements AutoCloseable {
     private static final int MAX_CONFLICT_ATTEMPTS = 4;
-    private static final String JSON = "application/json";
+    
 
     /**
      * A resourceVersion that no object has. Server-side apply ignores it when it creates an object
@@ -74,54 +74,10 @@ public final class MemberConnection implements AutoCloseable {
      * on servers before Kubernetes 1.26.
      */
     public ApiCatalog discover() {
-        Document core = getDiscoveryDocument("api", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
-        Document groups = getDiscoveryDocument("apis", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
-        List<ApiCatalog.Resource> resources = new ArrayList<>();
-        if (ApiCatalog.isAggregated(core) && ApiCatalog.isAggregated(groups)) {
-            resources.addAll(ApiCatalog.readAggregated(core));
-            resources.addAll(ApiCatalog.readAggregated(groups));
-        } else {
-            resources.addAll(ApiCatalog.read(getDiscoveryDocument("api/v1", JSON)));
-            for (String version : groupVersions(getDiscoveryDocument("apis", JSON))) {
-                resources.addAll(discoverGroupVersion(version));
-            }
-        }
-        ApiCatalog found = new ApiCatalog(resources);
-        catalog = found;
-        return found;
-    }
-
-    /**
-     * Discovers one group version, and keeps its cached resources on failure. A broken aggregated
-     * API, such as metrics-server, must not hide the other groups.
-     */
-    private List<ApiCatalog.Resource> discoverGroupVersion(String version) {
-        try {
-            return ApiCatalog.read(getDiscoveryDocument("apis/" + version, JSON));
-        } catch (MemberException e) {
-            getDiscoveryDocument("api", JSON); // throws if the whole server is failing
-            return catalog.resources().stream()
-                    .filter(resource -> resource.apiVersion().equals(version))
-                    .toList();
-        }
-    }
-
-    /**
-     * Returns every {@code group/version} of an {@code APIGroupList}, with each group's preferred
-     * version first.
-     */
-    private static List<String> groupVersions(Document list) {
-        List<String> versions = new ArrayList<>();
-        for (JsonNode group : list.items("groups")) {
-            Set<String> versionsOfGroup = new LinkedHashSet<>();
-            versionsOfGroup.add(group.path("preferredVersion").path("groupVersion").asText());
-            group.path("versions")
-                    .forEach(version -> versionsOfGroup.add(version.path("groupVersion").asText()));
-            versionsOfGroup.remove("");
-            versions.addAll(versionsOfGroup);
-        }
-        return versions;
-    }
+ApiCatalog found = new ApiDiscovery(member, api, catalog).run();
+catalog = found;
+return found;
+}
 
     /** Returns the API resource of a type. On a cache miss, repeats discovery before it fails. */
     public ApiCatalog.Resource resource(ResourceType type) {
@@ -329,26 +285,7 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     private Optional<Document> read(String path, String action) {
-        return bodyIfFound(api.get(path), action);
-    }
-
-    private Optional<Document> bodyIfFound(MemberApi.Response response, String action) {
-        if (response.code() == 404) {
-            return Optional.empty();
-        }
-        if (!response.isSuccess()) {
-            throw api.refused(action, response);
-        }
-        return Optional.of(response.body());
-    }
-
-    private Document getDiscoveryDocument(String path, String accept) {
-        return bodyIfFound(api.get(path, accept), "discover " + path)
-                .orElseThrow(() ->
-                        new MemberException(
-                                member,
-                                MemberException.Reason.REFUSED,
-                                "discover " + path + ": not found (HTTP 404)"));
+        return api.bodyIfFound(api.get(path), action);
     }
 
     private void requireNoNewerTerm(Document existing, Term term, String action) {

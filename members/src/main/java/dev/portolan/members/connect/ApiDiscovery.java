@@ -1,0 +1,77 @@
+package dev.portolan.members.connect;
+
+import java.util.LinkedHashSet;
+import dev.portolan.model.cluster.ClusterName;
+import java.util.List;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.Document;
+import java.util.ArrayList;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Set;
+
+/**
+ * One run of API discovery against a member cluster. Blocks.
+ *
+ * @param cached the result of the previous run
+ */
+record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
+private static final String JSON = "application/json";
+
+ApiCatalog run() {
+        Document core = getDiscoveryDocument("api", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
+        Document groups = getDiscoveryDocument("apis", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
+        List<ApiCatalog.Resource> resources = new ArrayList<>();
+        if (ApiCatalog.isAggregated(core) && ApiCatalog.isAggregated(groups)) {
+            resources.addAll(ApiCatalog.readAggregated(core));
+            resources.addAll(ApiCatalog.readAggregated(groups));
+        } else {
+            resources.addAll(ApiCatalog.read(getDiscoveryDocument("api/v1", JSON)));
+            for (String version : groupVersions(getDiscoveryDocument("apis", JSON))) {
+                resources.addAll(discoverGroupVersion(version));
+            }
+        }
+        return new ApiCatalog(resources);
+    }
+
+    /**
+     * Discovers one group version, and keeps its cached resources on failure. A broken aggregated
+     * API, such as metrics-server, must not hide the other groups.
+     */
+    private List<ApiCatalog.Resource> discoverGroupVersion(String version) {
+        try {
+            return ApiCatalog.read(getDiscoveryDocument("apis/" + version, JSON));
+        } catch (MemberException e) {
+            getDiscoveryDocument("api", JSON); // throws if the whole server is failing
+            return cached.resources().stream()
+                    .filter(resource -> resource.apiVersion().equals(version))
+                    .toList();
+        }
+    }
+
+    /**
+     * Returns every {@code group/version} of an {@code APIGroupList}, with each group's preferred
+     * version first.
+     */
+    private static List<String> groupVersions(Document list) {
+        List<String> versions = new ArrayList<>();
+        for (JsonNode group : list.items("groups")) {
+            Set<String> versionsOfGroup = new LinkedHashSet<>();
+            versionsOfGroup.add(group.path("preferredVersion").path("groupVersion").asText());
+            group.path("versions")
+                    .forEach(version -> versionsOfGroup.add(version.path("groupVersion").asText()));
+            versionsOfGroup.remove("");
+            versions.addAll(versionsOfGroup);
+        }
+        return versions;
+    }
+
+    private Document getDiscoveryDocument(String path, String accept) {
+        return api.bodyIfFound(api.get(path, accept), "discover " + path)
+                .orElseThrow(() ->
+                        new MemberException(
+                                member,
+                                MemberException.Reason.REFUSED,
+                                "discover " + path + ": not found (HTTP 404)"));
+    }
+
+}
