@@ -1,6 +1,7 @@
 package dev.portolan.api;
 
 import com.google.common.base.Suppliers;
+
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
 import dev.portolan.api.flow.ClientConnection;

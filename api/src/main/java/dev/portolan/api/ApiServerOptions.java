@@ -47,8 +47,6 @@ public record ApiServerOptions(
                 name, endpoint, KUBERNETES_VERSION, false, List.of(), List.of());
     }
 
-    
-
     public ApiServerOptions withTokens(BearerTokens tokens) {
         return withEndpoint(endpoint.withTokens(tokens));
     }

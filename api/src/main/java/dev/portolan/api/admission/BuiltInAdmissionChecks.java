@@ -13,7 +13,8 @@ public final class BuiltInAdmissionChecks {
     public static List<AdmissionCheck> inOrder(KindRegistry kinds) {
         return List.of(
                 new ModelDecodingCheck(),
-                new ImmutableDataCheck(), new ObjectCountLimit(),
+                new ImmutableDataCheck(),
+                new ObjectCountLimit(),
                 new QuotaGrowthCheck(),
                 new VolumeLeaseConflictCheck(),
                 new PolicyTargetWarnings((apiVersion, kind) ->

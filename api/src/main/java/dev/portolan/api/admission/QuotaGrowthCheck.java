@@ -58,19 +58,25 @@ final class QuotaGrowthCheck implements AdmissionCheck {
                             CONTAINERS_FIELD,
                             "the requests are too large to count against the namespace's quotas"));
         } catch (DocumentException | IllegalArgumentException e) {
-            return Review.denied(StatusCause.forbidden(CONTAINERS_FIELD, "the namespace's quotas cannot be checked until an administrator repairs an unreadable PlacementQuota, Placement or MemberCluster: " + e.getMessage()));
-}
-}
+            return Review.denied(
+                    StatusCause.forbidden(
+                            CONTAINERS_FIELD,
+                            "the namespace's quotas cannot be checked until an administrator"
+                                    + " repairs an unreadable PlacementQuota, Placement or"
+                                    + " MemberCluster: "
+                                    + e.getMessage()));
+        }
+    }
 
-private static boolean hasRequest(JsonNode podSpec, ResourceVector request) {
-try {
-return PodRequest.of(podSpec).equals(request);
-} catch (DocumentException e) {
-return false; // The repair of an unreadable template is checked like any other change.
-}
-}
+    private static boolean hasRequest(JsonNode podSpec, ResourceVector request) {
+        try {
+            return PodRequest.of(podSpec).equals(request);
+        } catch (DocumentException e) {
+            return false; // The repair of an unreadable template is checked like any other change.
+        }
+    }
 
-private static List<StatusCause> quotaViolations(
+    private static List<StatusCause> quotaViolations(
             Input input, List<Document> quotas, ResourceVector newRequest) {
         ReservationTotals namespaceUsage = new ReservationTotals();
         ReservationTotals currentUsage = new ReservationTotals();

@@ -33,9 +33,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Builds the {@code audit.k8s.io/v1} Event of one request, and emits it at each stage.
- * An authenticated user's URL and request body are logged in full, so that padding cannot hide
- * their content. Other strings and response bodies are limited in size. Thread-safe.
+ * Builds the {@code audit.k8s.io/v1} Event of one request, and emits it at each stage. An
+ * authenticated user's URL and request body are logged in full, so that padding cannot hide their
+ * content. Other strings and response bodies are limited in size. Thread-safe.
  */
 final class AuditEvent implements RequestAudit {
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
@@ -77,7 +77,7 @@ final class AuditEvent implements RequestAudit {
                 .put("auditID", id)
                 .putNull("stage");
         boolean authenticated = authentication instanceof AuthenticationResult.Authenticated;
-event.put("requestURI", authenticated ? request.uri() : truncate(request.uri()));
+        event.put("requestURI", authenticated ? request.uri() : truncate(request.uri()));
         putText(event, "verb", info.verb());
         ObjectNode userInfo = event.putObject("user");
         user.ifPresent(identity -> putUser(userInfo, identity.user(), identity.groups()));
@@ -93,9 +93,7 @@ event.put("requestURI", authenticated ? request.uri() : truncate(request.uri()))
         }
         emit(Stage.RequestReceived);
         String impersonated = request.headers().get("Impersonate-User");
-        if (impersonated != null
-                && !impersonated.isBlank()
-                && authenticated) {
+        if (impersonated != null && !impersonated.isBlank() && authenticated) {
             List<String> groups =
                     request.headers().getAll("Impersonate-Group").stream().distinct().toList();
             if (groups.size() > MAX_IMPERSONATED_GROUPS) {
@@ -143,7 +141,13 @@ event.put("requestURI", authenticated ? request.uri() : truncate(request.uri()))
             }
         }
         if (config.level() == Level.RequestResponse && response.code() != 401) {
-            putBody("responseObject", response.body(), () -> response.body().length > MAX_RESPONSE_BYTES ? MissingNode.getInstance() : parse(response.body()));
+            putBody(
+                    "responseObject",
+                    response.body(),
+                    () ->
+                            response.body().length > MAX_RESPONSE_BYTES
+                                    ? MissingNode.getInstance()
+                                    : parse(response.body()));
         }
         completed(response.code());
     }
@@ -199,7 +203,7 @@ event.put("requestURI", authenticated ? request.uri() : truncate(request.uri()))
         if (info.resource().isEmpty() || bytes.length == 0) {
             return;
         }
-        JsonNode body =  parser.get();
+        JsonNode body = parser.get();
         if (!body.isContainerNode()) {
             annotate(TRUNCATED_ANNOTATION, "true");
             return;

@@ -9,7 +9,6 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.control.BackupSource;
 import dev.portolan.model.resource.StoreException;
 
-import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.common.ServiceName;
 import io.vertx.grpc.server.GrpcServer;
@@ -21,7 +20,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 
 /**
  * The gRPC {@code BackupService}. Streams one backup at a time, at the pace at which the client
@@ -32,7 +30,7 @@ final class BackupRpcHandler implements Service {
 
     private final Vertx vertx;
     private final BackupSource backupSource;
-    
+
     private final GrpcCallExecutor callExecutor;
     private final Semaphore backupSlot = new Semaphore(1);
 
@@ -40,14 +38,11 @@ final class BackupRpcHandler implements Service {
      * @param callExecutor must use platform threads, because encoding a large state would
      *     monopolize a virtual thread's carrier
      */
-    BackupRpcHandler(
-            Vertx vertx,
-            BackupSource backupSource,
-            
-            GrpcCallExecutor callExecutor) {
+    BackupRpcHandler(Vertx vertx, BackupSource backupSource, GrpcCallExecutor callExecutor) {
+
         this.vertx = vertx;
         this.backupSource = backupSource;
-        
+
         this.callExecutor = callExecutor;
     }
 
@@ -68,13 +63,15 @@ final class BackupRpcHandler implements Service {
 
     private void createBackup(GrpcServerRequest<CreateBackupRequest, CreateBackupResponse> call) {
         BackupResponseStream stream = new BackupResponseStream(vertx.getOrCreateContext(), call);
-callExecutor.run(call, identity -> {
-requireAdministrator(identity);
-writeBackup(stream, identity);
-});
-}
+        callExecutor.run(
+                call,
+                identity -> {
+                    requireAdministrator(identity);
+                    writeBackup(stream, identity);
+                });
+    }
 
-private void writeBackup(BackupResponseStream stream, UserIdentity identity) {
+    private void writeBackup(BackupResponseStream stream, UserIdentity identity) {
         if (!backupSlot.tryAcquire()) {
             throw new RpcException(
                     RpcException.Reason.OVERLOADED,

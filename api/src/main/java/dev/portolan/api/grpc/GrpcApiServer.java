@@ -1,7 +1,5 @@
 package dev.portolan.api.grpc;
 
-import java.time.Duration;
-
 import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.grpc.v1.NodeServiceGrpcService;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcService;
@@ -22,6 +20,7 @@ import io.vertx.grpc.server.GrpcServerOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
@@ -35,9 +34,9 @@ public final class GrpcApiServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcApiServer.class);
 
     /** The interval at which the credentials and permissions of an open watch are checked. */
-private static final Duration REAUTHORIZE_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration REAUTHORIZE_INTERVAL = Duration.ofMinutes(1);
 
-private final HttpsListener listener;
+    private final HttpsListener listener;
 
     private GrpcApiServer(HttpsListener listener) {
         this.listener = listener;
@@ -58,10 +57,26 @@ private final HttpsListener listener;
             ControlCluster cluster,
             BackupSource backupSource,
             BooleanSupplier isReady) {
-return start(vertx, endpoint, store, placements, cluster, backupSource, isReady, REAUTHORIZE_INTERVAL);
-}
+        return start(
+                vertx,
+                endpoint,
+                store,
+                placements,
+                cluster,
+                backupSource,
+                isReady,
+                REAUTHORIZE_INTERVAL);
+    }
 
-static GrpcApiServer start(Vertx vertx, ServingEndpoint endpoint, ResourceStore store, PlacementOperations placements, ControlCluster cluster, BackupSource backupSource, BooleanSupplier isReady, Duration reauthorizeInterval) {
+    static GrpcApiServer start(
+            Vertx vertx,
+            ServingEndpoint endpoint,
+            ResourceStore store,
+            PlacementOperations placements,
+            ControlCluster cluster,
+            BackupSource backupSource,
+            BooleanSupplier isReady,
+            Duration reauthorizeInterval) {
         ExecutorService handlerThreads =
                 Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
         GrpcServer grpc =
@@ -70,12 +85,17 @@ static GrpcApiServer start(Vertx vertx, ServingEndpoint endpoint, ResourceStore 
         GrpcAuthHandler authHandler =
                 new GrpcAuthHandler(
                         endpoint.security(),
-                        
                         new GrpcFlowControl(vertx, endpoint.flowControl()),
                         grpc);
         GrpcCallExecutor callExecutor =
-                new GrpcCallExecutor(vertx, authHandler, RbacAuthorizer.backedBy(store), endpoint.flowControl(), handlerThreads, reauthorizeInterval);
-        grpc.addService(new PlacementRpcHandler( placements, callExecutor));
+                new GrpcCallExecutor(
+                        vertx,
+                        authHandler,
+                        RbacAuthorizer.backedBy(store),
+                        endpoint.flowControl(),
+                        handlerThreads,
+                        reauthorizeInterval);
+        grpc.addService(new PlacementRpcHandler(placements, callExecutor));
         grpc.addService(new NodeRpcHandler(cluster, callExecutor));
         grpc.addService(new ReplicaRpcHandler(vertx, store, callExecutor));
         ExecutorService backupThreads =
@@ -83,9 +103,7 @@ static GrpcApiServer start(Vertx vertx, ServingEndpoint endpoint, ResourceStore 
                         Thread.ofPlatform().daemon().name("grpc-backup-", 0).factory());
         grpc.addService(
                 new BackupRpcHandler(
-                        vertx,
-                        backupSource,
-                        callExecutor.withExecutor(backupThreads)));
+                        vertx, backupSource, callExecutor.withExecutor(backupThreads)));
         grpc.addService(
                 HealthService.create(vertx)
                         .register("", () -> Future.succeededFuture(isReady.getAsBoolean()))

@@ -1,10 +1,7 @@
 package dev.portolan.api.grpc;
 
-import dev.portolan.api.access.Impersonation;
-import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.audit.AuditLog;
 import dev.portolan.api.audit.RequestAudit;
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.listener.EndpointSecurity;
 import dev.portolan.api.listener.HttpsListener;
 import dev.portolan.api.security.AuthenticationResult;
@@ -13,13 +10,11 @@ import dev.portolan.api.security.UserIdentity;
 
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
-import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServerRequest;
 
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -32,19 +27,18 @@ final class GrpcAuthHandler implements Handler<HttpServerRequest> {
 
     private final RequestAuthenticator authenticator;
     private final AuditLog auditLog;
-    
+
     private final GrpcFlowControl flowControl;
     private final Handler<HttpServerRequest> next;
 
     GrpcAuthHandler(
             EndpointSecurity security,
-            
             GrpcFlowControl flowControl,
             Handler<HttpServerRequest> next) {
         this.flowControl = flowControl;
         this.authenticator = security.authenticator();
         this.auditLog = security.audit();
-        
+
         this.next = next;
     }
 
@@ -58,11 +52,7 @@ final class GrpcAuthHandler implements Handler<HttpServerRequest> {
         RequestAudit audit = auditLog.begin(request, authentication);
         switch (authentication) {
             case AuthenticationResult.Authenticated authenticated ->
-                    flowControl.admit(
-                            request,
-                            authenticated.identity(),
-                            audit,
-                            next);
+                    flowControl.admit(request, authenticated.identity(), audit, next);
             case AuthenticationResult.Anonymous anonymous ->
                     rejectUnauthenticated(
                             request,
@@ -75,22 +65,28 @@ final class GrpcAuthHandler implements Handler<HttpServerRequest> {
     }
 
     /**
- * Verifies the credentials of an admitted call again, and returns the identity before impersonation.
- *
- * @throws RpcException if they have expired or been revoked
- */
-UserIdentity caller(GrpcServerRequest<?, ?> call) {
-if (authenticate(call.headers(), call.connection()) instanceof AuthenticationResult.Authenticated authenticated) {
-return authenticated.identity();
-}
-throw new RpcException(RpcException.Reason.UNAUTHENTICATED, "the token is no longer valid");
-}
+     * Verifies the credentials of an admitted call again, and returns the identity before
+     * impersonation.
+     *
+     * @throws RpcException if they have expired or been revoked
+     */
+    UserIdentity caller(GrpcServerRequest<?, ?> call) {
+        if (authenticate(call.headers(), call.connection())
+                instanceof AuthenticationResult.Authenticated authenticated) {
+            return authenticated.identity();
+        }
+        throw new RpcException(RpcException.Reason.UNAUTHENTICATED, "the token is no longer valid");
+    }
 
-GrpcWriteAudit writeAudit(GrpcServerRequest<?, ?> call, UserIdentity caller) {
-return new GrpcWriteAudit(auditLog, new AuthenticationResult.Authenticated(caller), call.headers(), call.connection().remoteAddress());
-}
+    GrpcWriteAudit writeAudit(GrpcServerRequest<?, ?> call, UserIdentity caller) {
+        return new GrpcWriteAudit(
+                auditLog,
+                new AuthenticationResult.Authenticated(caller),
+                call.headers(),
+                call.connection().remoteAddress());
+    }
 
-private AuthenticationResult authenticate(MultiMap headers, HttpConnection connection) {
+    private AuthenticationResult authenticate(MultiMap headers, HttpConnection connection) {
         return authenticator.authenticate(
                 Optional.ofNullable(headers.get(AUTHORIZATION)),
                 () -> HttpsListener.peerCertificates(connection));

@@ -1,17 +1,14 @@
 package dev.portolan.api.grpc;
 
-import dev.portolan.api.kube.protocol.ApiException;
-import dev.portolan.api.access.Impersonation;
-import java.time.Duration;
-import java.util.function.BiConsumer;
-import dev.portolan.api.access.RbacAuthorizer;
-
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 
+import dev.portolan.api.access.Impersonation;
+import dev.portolan.api.access.RbacAuthorizer;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
+import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.StoreException;
 
@@ -23,162 +20,226 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Runs blocking gRPC handlers off the event loop under flow control, and writes each response on
  * its call's Vert.x context. All work, including the authorization of impersonation, is charged to
- * the authenticated user, never to the impersonated one. Call the methods that serve a call on its context.
+ * the authenticated user, never to the impersonated one. Call the methods that serve a call on its
+ * context.
  */
 final class GrpcCallExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcCallExecutor.class);
 
     /** A watch keeps its parsed request, which can be many times larger, in memory. */
-private static final int MAX_WATCH_REQUEST_BYTES = 4096;
+    private static final int MAX_WATCH_REQUEST_BYTES = 4096;
 
-private final Vertx vertx;
-private final GrpcAuthHandler authHandler;
-private final RbacAuthorizer rbacAuthorizer;
-private final FlowControl flow;
-private final Executor executor;
-private final Duration reauthorizeInterval;
+    private final Vertx vertx;
+    private final GrpcAuthHandler authHandler;
+    private final RbacAuthorizer rbacAuthorizer;
+    private final FlowControl flow;
+    private final Executor executor;
+    private final Duration reauthorizeInterval;
 
-GrpcCallExecutor(Vertx vertx, GrpcAuthHandler authHandler, RbacAuthorizer rbacAuthorizer, FlowControl flow, Executor executor, Duration reauthorizeInterval) {
-this.vertx = vertx;
-this.authHandler = authHandler;
-this.rbacAuthorizer = rbacAuthorizer;
-this.flow = flow;
-this.executor = executor;
-this.reauthorizeInterval = reauthorizeInterval;
-}
+    GrpcCallExecutor(
+            Vertx vertx,
+            GrpcAuthHandler authHandler,
+            RbacAuthorizer rbacAuthorizer,
+            FlowControl flow,
+            Executor executor,
+            Duration reauthorizeInterval) {
+        this.vertx = vertx;
+        this.authHandler = authHandler;
+        this.rbacAuthorizer = rbacAuthorizer;
+        this.flow = flow;
+        this.executor = executor;
+        this.reauthorizeInterval = reauthorizeInterval;
+    }
 
-/** Returns a copy that runs calls on other threads. */
-GrpcCallExecutor withExecutor(Executor other) {
-return new GrpcCallExecutor(vertx, authHandler, rbacAuthorizer, flow, other, reauthorizeInterval);
-}
+    /** Returns a copy that runs calls on other threads. */
+    GrpcCallExecutor withExecutor(Executor other) {
+        return new GrpcCallExecutor(
+                vertx, authHandler, rbacAuthorizer, flow, other, reauthorizeInterval);
+    }
 
-/** The blocking handler of a unary call, with request type {@code Q} and response type {@code A}. */
-interface UnaryHandler<Q, A> {
-A handle(Q request, UserIdentity identity);
-}
+    /**
+     * The blocking handler of a unary call, with request type {@code Q} and response type {@code
+     * A}.
+     */
+    interface UnaryHandler<Q, A> {
+        A handle(Q request, UserIdentity identity);
+    }
 
-/** The blocking handler that connects a watch to its source of events. */
-interface WatchSubscriber<Q, A extends MessageLite> {
-void subscribe(Q request, UserIdentity identity, GrpcWatchStream<A> responses);
-}
+    /** The blocking handler that connects a watch to its source of events. */
+    interface WatchSubscriber<Q, A extends MessageLite> {
+        void subscribe(Q request, UserIdentity identity, GrpcWatchStream<A> responses);
+    }
 
-/** Serves a unary call. */
-<Q extends Message, A extends MessageLite> void unary(GrpcServerRequest<Q, A> call, UnaryHandler<Q, A> handler) {
-Context context = vertx.getOrCreateContext();
-onRequest(call, (request, caller, permit) -> start(context, call, permit, () -> {
-// A queued call keeps its message even if the client cancels it.
-permit.reserveInput(request.getSerializedSize());
-A response = permit.execute(() -> handleUnary(call, request, caller, handler));
-int bytes = response.getSerializedSize();
-permit.reserveOutput(bytes);
-context.runOnContext(_ -> tryWrite(() -> call.response().end(response)).onComplete(_ -> permit.releaseOutput(bytes)));
-}));
-}
+    /** Serves a unary call. */
+    <Q extends Message, A extends MessageLite> void unary(
+            GrpcServerRequest<Q, A> call, UnaryHandler<Q, A> handler) {
+        Context context = vertx.getOrCreateContext();
+        onRequest(
+                call,
+                (request, caller, permit) ->
+                        start(
+                                context,
+                                call,
+                                permit,
+                                () -> {
+                                    // A queued call keeps its message even if the client cancels
+                                    // it.
+                                    permit.reserveInput(request.getSerializedSize());
+                                    A response =
+                                            permit.execute(() ->
+                                                    handleUnary(call, request, caller, handler));
+                                    int bytes = response.getSerializedSize();
+                                    permit.reserveOutput(bytes);
+                                    context.runOnContext(_ ->
+                                            tryWrite(() -> call.response().end(response))
+                                                    .onComplete(_ -> permit.releaseOutput(bytes)));
+                                }));
+    }
 
-private <Q extends Message, A> A handleUnary(GrpcServerRequest<Q, A> call, Q request, UserIdentity caller, UnaryHandler<Q, A> handler) {
-UserIdentity identity = impersonate(call, caller);
-UnsignedFields.requireInRange(request);
-return authHandler.writeAudit(call, caller).runInScope(() -> handler.handle(request, identity));
-}
+    private <Q extends Message, A> A handleUnary(
+            GrpcServerRequest<Q, A> call,
+            Q request,
+            UserIdentity caller,
+            UnaryHandler<Q, A> handler) {
+        UserIdentity identity = impersonate(call, caller);
+        UnsignedFields.requireInRange(request);
+        return authHandler
+                .writeAudit(call, caller)
+                .runInScope(() -> handler.handle(request, identity));
+    }
 
-/** Serves a call whose handler writes the responses itself; an exception ends the call. */
-void run(GrpcServerRequest<?, ?> call, Consumer<UserIdentity> handler) {
-Context context = vertx.getOrCreateContext();
-onRequest(call, (_, caller, permit) -> start(context, call, permit, () -> execute(permit, () -> handler.accept(impersonate(call, caller)))));
-}
+    /** Serves a call whose handler writes the responses itself; an exception ends the call. */
+    void run(GrpcServerRequest<?, ?> call, Consumer<UserIdentity> handler) {
+        Context context = vertx.getOrCreateContext();
+        onRequest(
+                call,
+                (_, caller, permit) ->
+                        start(
+                                context,
+                                call,
+                                permit,
+                                () ->
+                                        execute(
+                                                permit,
+                                                () -> handler.accept(impersonate(call, caller)))));
+    }
 
-/**
- * Serves a watch, which counts against the caller's watches until the call ends.
- *
- * @param authorizer throws if the identity may not watch; runs at the start and then periodically,
- *     so that a watch does not outlive its token or its role
- */
-<Q extends Message, A extends MessageLite> void watch(GrpcServerRequest<Q, A> call, BiConsumer<Q, UserIdentity> authorizer, WatchSubscriber<Q, A> subscriber) {
-Context context = vertx.getOrCreateContext();
-onRequest(call, (request, caller, permit) -> {
-GrpcWatchStream<A> responses = new GrpcWatchStream<>(context, call, permit);
-Runnable subscribe = () -> {
-UserIdentity identity = impersonate(call, caller);
-UnsignedFields.requireInRange(request);
-authorizer.accept(request, identity);
-subscriber.subscribe(request, identity, responses);
-};
-Runnable reauthorize = () -> authorizer.accept(request, impersonate(call, authHandler.caller(call)));
-Task task = () -> {
-requireSmallRequest(request);
-permit.startWatch();
-execute(permit, subscribe);
-while (!responses.awaitEnd(reauthorizeInterval)) {
-execute(permit, reauthorize);
-}
-};
-executor.execute(() -> runTask(task, responses::end));
-});
-}
+    /**
+     * Serves a watch, which counts against the caller's watches until the call ends.
+     *
+     * @param authorizer throws if the identity may not watch; runs at the start and then
+     *     periodically, so that a watch does not outlive its token or its role
+     */
+    <Q extends Message, A extends MessageLite> void watch(
+            GrpcServerRequest<Q, A> call,
+            BiConsumer<Q, UserIdentity> authorizer,
+            WatchSubscriber<Q, A> subscriber) {
+        Context context = vertx.getOrCreateContext();
+        onRequest(
+                call,
+                (request, caller, permit) -> {
+                    GrpcWatchStream<A> responses = new GrpcWatchStream<>(context, call, permit);
+                    Runnable subscribe =
+                            () -> {
+                                UserIdentity identity = impersonate(call, caller);
+                                UnsignedFields.requireInRange(request);
+                                authorizer.accept(request, identity);
+                                subscriber.subscribe(request, identity, responses);
+                            };
+                    Runnable reauthorize =
+                            () ->
+                                    authorizer.accept(
+                                            request, impersonate(call, authHandler.caller(call)));
+                    Task task =
+                            () -> {
+                                requireSmallRequest(request);
+                                permit.startWatch();
+                                execute(permit, subscribe);
+                                while (!responses.awaitEnd(reauthorizeInterval)) {
+                                    execute(permit, reauthorize);
+                                }
+                            };
+                    executor.execute(() -> runTask(task, responses::end));
+                });
+    }
 
-private static void requireSmallRequest(Message request) {
-if (request.getSerializedSize() > MAX_WATCH_REQUEST_BYTES) {
-throw new RpcException(RpcException.Reason.INVALID, "a watch request must have at most " + MAX_WATCH_REQUEST_BYTES + " bytes");
-}
-}
+    private static void requireSmallRequest(Message request) {
+        if (request.getSerializedSize() > MAX_WATCH_REQUEST_BYTES) {
+            throw new RpcException(
+                    RpcException.Reason.INVALID,
+                    "a watch request must have at most " + MAX_WATCH_REQUEST_BYTES + " bytes");
+        }
+    }
 
-/** Returns the identity that a call acts as. Reads RoleBindings, so it must run under a permit. */
-private UserIdentity impersonate(GrpcServerRequest<?, ?> call, UserIdentity caller) {
-Optional<UserIdentity> impersonated = Impersonation.fromHeaders(call.headers());
-impersonated.ifPresent(identity -> Impersonation.authorize(rbacAuthorizer, caller, identity));
-return impersonated.map(UserIdentity::withAuthenticatedGroup).orElse(caller);
-}
+    /**
+     * Returns the identity that a call acts as. Reads RoleBindings, so it must run under a permit.
+     */
+    private UserIdentity impersonate(GrpcServerRequest<?, ?> call, UserIdentity caller) {
+        Optional<UserIdentity> impersonated = Impersonation.fromHeaders(call.headers());
+        impersonated.ifPresent(
+                identity -> Impersonation.authorize(rbacAuthorizer, caller, identity));
+        return impersonated.map(UserIdentity::withAuthenticatedGroup).orElse(caller);
+    }
 
-/** Receives a request on the event loop, and takes ownership of the permit. */
-private interface RequestHandler<Q> {
-void handle(Q request, UserIdentity caller, RequestPermit permit);
-}
+    /** Receives a request on the event loop, and takes ownership of the permit. */
+    private interface RequestHandler<Q> {
+        void handle(Q request, UserIdentity caller, RequestPermit permit);
+    }
 
-/** Opens a separate permit for the handler, which keeps running after the client cancels the call. */
-private <Q> void onRequest(GrpcServerRequest<Q, ?> call, RequestHandler<Q> handler) {
-call.handler(request -> {
-try {
-UserIdentity caller = authHandler.caller(call);
-Optional<RequestPermit> permit = flow.open(caller, call.connection().remoteAddress().host());
-if (permit.isEmpty()) {
-throw new RpcException(RpcException.Reason.OVERLOADED, "too many calls are open; try again later");
-}
-handler.handle(request, caller, permit.get());
-} catch (RpcException e) {
-GrpcStatusMapper.endWithError(call.response(), e);
-}
-});
-}
+    /**
+     * Opens a separate permit for the handler, which keeps running after the client cancels the
+     * call.
+     */
+    private <Q> void onRequest(GrpcServerRequest<Q, ?> call, RequestHandler<Q> handler) {
+        call.handler(request -> {
+            try {
+                UserIdentity caller = authHandler.caller(call);
+                Optional<RequestPermit> permit =
+                        flow.open(caller, call.connection().remoteAddress().host());
+                if (permit.isEmpty()) {
+                    throw new RpcException(
+                            RpcException.Reason.OVERLOADED,
+                            "too many calls are open; try again later");
+                }
+                handler.handle(request, caller, permit.get());
+            } catch (RpcException e) {
+                GrpcStatusMapper.endWithError(call.response(), e);
+            }
+        });
+    }
 
-/** Blocking work under a permit. */
-private interface Task {
-void run() throws InterruptedException;
-}
+    /** Blocking work under a permit. */
+    private interface Task {
+        void run() throws InterruptedException;
+    }
 
-private void start(Context context, GrpcServerRequest<?, ?> call, RequestPermit permit, Task task) {
-executor.execute(() -> {
-try (permit) {
-runTask(task, failure -> fail(context, call, failure));
-}
-});
-}
+    private void start(
+            Context context, GrpcServerRequest<?, ?> call, RequestPermit permit, Task task) {
+        executor.execute(() -> {
+            try (permit) {
+                runTask(task, failure -> fail(context, call, failure));
+            }
+        });
+    }
 
-private static void execute(RequestPermit permit, Runnable work) throws InterruptedException {
-permit.execute(() -> {
-work.run();
-return true;
-});
-}
+    private static void execute(RequestPermit permit, Runnable work) throws InterruptedException {
+        permit.execute(() -> {
+            work.run();
+            return true;
+        });
+    }
 
-private static void runTask(Task task, Consumer<RuntimeException> onFailure) {
+    private static void runTask(Task task, Consumer<RuntimeException> onFailure) {
         try {
             try {
                 task.run();
@@ -191,8 +252,8 @@ private static void runTask(Task task, Consumer<RuntimeException> onFailure) {
             onFailure.accept(
                     new StoreException(StoreException.Reason.CLOSED, "the server is stopping"));
         } catch (ApiException e) {
-onFailure.accept(RpcException.from(e));
-} catch (RuntimeException e) {
+            onFailure.accept(RpcException.from(e));
+        } catch (RuntimeException e) {
             onFailure.accept(e);
         }
     }

@@ -81,7 +81,7 @@ final class GrpcStatusMapper {
                         case EXISTS -> GrpcStatus.ALREADY_EXISTS;
                         case NOT_SELECTED, UNSAFE -> GrpcStatus.FAILED_PRECONDITION;
                         case UNAUTHENTICATED -> GrpcStatus.UNAUTHENTICATED;
-case FORBIDDEN -> GrpcStatus.PERMISSION_DENIED;
+                        case FORBIDDEN -> GrpcStatus.PERMISSION_DENIED;
                         case CONFLICT -> GrpcStatus.ABORTED;
                         case UNDECIDED -> GrpcStatus.DEADLINE_EXCEEDED;
                         case OVERLOADED -> GrpcStatus.RESOURCE_EXHAUSTED;

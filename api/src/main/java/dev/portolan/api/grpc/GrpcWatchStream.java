@@ -1,9 +1,5 @@
 package dev.portolan.api.grpc;
 
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CountDownLatch;
-
 import com.google.protobuf.MessageLite;
 
 import dev.portolan.api.flow.RequestPermit;
@@ -15,7 +11,10 @@ import io.vertx.grpc.server.GrpcServerRequest;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,7 +34,7 @@ final class GrpcWatchStream<A extends MessageLite> {
     private final GrpcServerRequest<?, A> call;
     private final AtomicInteger pendingResponses = new AtomicInteger();
     private final AtomicBoolean ended = new AtomicBoolean();
-private final CountDownLatch endSignal = new CountDownLatch(1);
+    private final CountDownLatch endSignal = new CountDownLatch(1);
     private final AtomicReference<@Nullable Subscription> subscription = new AtomicReference<>();
 
     /** Accessed only on the call's context. */
@@ -61,7 +60,7 @@ private final CountDownLatch endSignal = new CountDownLatch(1);
         if (ended.get()) {
             unsubscribe();
         }
-        context.runOnContext(unused -> {
+        context.runOnContext(_ -> {
             if (!ended.get() && !headersSent) {
                 headersSent = true;
                 call.response().writeHead();
@@ -74,11 +73,11 @@ private final CountDownLatch endSignal = new CountDownLatch(1);
     }
 
     /** Waits for the stream to end. Returns false if it is still open after the timeout. */
-boolean awaitEnd(Duration timeout) throws InterruptedException {
-return endSignal.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
-}
+    boolean awaitEnd(Duration timeout) throws InterruptedException {
+        return endSignal.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
 
-/** Builds and sends a response. Blocks while the user has too much unread output. */
+    /** Builds and sends a response. Blocks while the user has too much unread output. */
     void write(Supplier<A> response) {
         if (ended.get()) {
             return;
@@ -132,7 +131,7 @@ return endSignal.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
         boolean first = ended.compareAndSet(false, true);
         unsubscribe();
         permit.close();
-endSignal.countDown();
+        endSignal.countDown();
         return first;
     }
 

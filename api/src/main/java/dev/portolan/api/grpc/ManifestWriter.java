@@ -64,14 +64,14 @@ final class ManifestWriter {
         // Authorize first, so that the error does not reveal whether the object exists.
         authorize(caller, "patch", resourceRequest.key());
         if (store.get(resourceRequest.key(), ReadConsistency.LOCAL).isPresent()) {
-return execute(resourceRequest);
-}
-// An apply that creates the object ignores the resourceVersion.
-object.withObject("/metadata").remove("resourceVersion");
-return translateErrors(() -> verbs.dryRunCreate(resourceRequest, object));
-}
+            return execute(resourceRequest);
+        }
+        // An apply that creates the object ignores the resourceVersion.
+        object.withObject("/metadata").remove("resourceVersion");
+        return translateErrors(() -> verbs.dryRunCreate(resourceRequest, object));
+    }
 
-/**
+    /**
      * Checks an RBAC permission.
      *
      * @throws RpcException if the caller lacks it

@@ -98,9 +98,9 @@ public interface PlacementOperations {
             UserIdentity caller);
 
     /** Throws {@link RpcException} unless the caller may start or continue a {@link #watch}. */
-void authorizeWatch(Namespace namespace, UserIdentity caller);
+    void authorizeWatch(Namespace namespace, UserIdentity caller);
 
-/** A listener for placement decisions. Calls arrive in order, from one thread at a time. */
+    /** A listener for placement decisions. Calls arrive in order, from one thread at a time. */
     interface Watcher {
         /**
          * Receives a new or changed placement.

@@ -19,11 +19,8 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.WorkloadRef;
 
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import io.vertx.grpc.common.ServiceName;
 import io.vertx.grpc.server.GrpcServer;
-import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.Service;
 
 import java.util.Optional;
@@ -33,13 +30,12 @@ import java.util.Optional;
  * the messages.
  */
 final class PlacementRpcHandler implements Service {
-    
+
     private final PlacementOperations operations;
     private final GrpcCallExecutor callExecutor;
 
-    PlacementRpcHandler(
-             PlacementOperations operations, GrpcCallExecutor callExecutor) {
-        
+    PlacementRpcHandler(PlacementOperations operations, GrpcCallExecutor callExecutor) {
+
         this.operations = operations;
         this.callExecutor = callExecutor;
     }
@@ -78,7 +74,9 @@ final class PlacementRpcHandler implements Service {
                 call -> callExecutor.unary(call, operations::rebalance));
         server.callHandler(
                 PlacementServiceGrpcService.Drain, call -> callExecutor.unary(call, this::drain));
-        server.callHandler(PlacementServiceGrpcService.WatchPlacements, call -> callExecutor.watch(call, this::authorizeWatch, this::watch));
+        server.callHandler(
+                PlacementServiceGrpcService.WatchPlacements,
+                call -> callExecutor.watch(call, this::authorizeWatch, this::watch));
     }
 
     private PlaceResponse place(PlaceRequest request, UserIdentity identity) {
@@ -148,11 +146,22 @@ final class PlacementRpcHandler implements Service {
     }
 
     private void authorizeWatch(WatchPlacementsRequest request, UserIdentity identity) {
-operations.authorizeWatch(Namespace.of(request.getNamespace()), identity);
-}
+        operations.authorizeWatch(Namespace.of(request.getNamespace()), identity);
+    }
 
-private void watch(WatchPlacementsRequest request, UserIdentity identity, GrpcWatchStream<WatchPlacementsResponse> responses) {
-Optional<Revision> from = request.getFromRevision() == 0 ? Optional.empty() : Optional.of(new Revision(request.getFromRevision()));
-responses.attach(operations.watch(Namespace.of(request.getNamespace()), from, new PlacementWatchAdapter(responses), identity));
-}
+    private void watch(
+            WatchPlacementsRequest request,
+            UserIdentity identity,
+            GrpcWatchStream<WatchPlacementsResponse> responses) {
+        Optional<Revision> from =
+                request.getFromRevision() == 0
+                        ? Optional.empty()
+                        : Optional.of(new Revision(request.getFromRevision()));
+        responses.attach(
+                operations.watch(
+                        Namespace.of(request.getNamespace()),
+                        from,
+                        new PlacementWatchAdapter(responses),
+                        identity));
+    }
 }

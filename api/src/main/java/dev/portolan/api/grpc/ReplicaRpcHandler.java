@@ -10,7 +10,6 @@ import dev.portolan.api.grpc.v1.FollowResponse;
 import dev.portolan.api.grpc.v1.ObjectChange;
 import dev.portolan.api.grpc.v1.ObjectType;
 import dev.portolan.api.grpc.v1.ReplicaServiceGrpcService;
-import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.access.AccessRequest;
 import dev.portolan.model.resource.Namespace;
@@ -23,11 +22,9 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.WatchListener;
 
-import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.common.ServiceName;
 import io.vertx.grpc.server.GrpcServer;
-import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.Service;
 
 import java.time.Duration;
@@ -69,11 +66,17 @@ final class ReplicaRpcHandler implements Service {
 
     @Override
     public void bind(GrpcServer server) {
-        server.callHandler(ReplicaServiceGrpcService.Follow, call -> callExecutor.watch(call, this::authorize, (request, _, responses) -> follow(typesOf(request), responses)));
+        server.callHandler(
+                ReplicaServiceGrpcService.Follow,
+                call ->
+                        callExecutor.watch(
+                                call,
+                                this::authorize,
+                                (request, _, responses) -> follow(typesOf(request), responses)));
     }
 
     private static List<ResourceType> typesOf(FollowRequest request) {
-List<ResourceType> types =
+        List<ResourceType> types =
                 request.getTypesList().stream()
                         .map(type -> new ResourceType(type.getGroup(), type.getPlural()))
                         .distinct()
@@ -83,16 +86,17 @@ List<ResourceType> types =
                     RpcException.Reason.INVALID, "types must name at least one resource type");
         }
         return types;
-}
+    }
 
-private void authorize(FollowRequest request, UserIdentity identity) {
-for (ResourceType type : typesOf(request)) {
-rbacAuthorizer.require(identity, AccessRequest.Resource.of("watch", type, Namespace.NONE));
-}
-}
+    private void authorize(FollowRequest request, UserIdentity identity) {
+        for (ResourceType type : typesOf(request)) {
+            rbacAuthorizer.require(
+                    identity, AccessRequest.Resource.of("watch", type, Namespace.NONE));
+        }
+    }
 
-private void follow(List<ResourceType> types, GrpcWatchStream<FollowResponse> responses) {
-ChangeBatcher batcher = new ChangeBatcher(responses);
+    private void follow(List<ResourceType> types, GrpcWatchStream<FollowResponse> responses) {
+        ChangeBatcher batcher = new ChangeBatcher(responses);
         Revision snapshotRevision =
                 store.list(types.getFirst(), Namespace.NONE, ReadConsistency.LOCAL).revision();
         for (ResourceType type : types) {

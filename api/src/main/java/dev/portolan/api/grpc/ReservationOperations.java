@@ -1,11 +1,8 @@
 package dev.portolan.api.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import dev.portolan.model.resource.Revision;
-import dev.portolan.model.resource.Json;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.function.Supplier;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.grpc.v1.ReleaseRequest;
@@ -17,9 +14,11 @@ import dev.portolan.api.kube.verb.ResourceRequest;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ReadConsistency;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.ReservationAnnotation;
 import dev.portolan.model.workload.WorkloadRef;
@@ -29,6 +28,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The Reserve and Release calls. A reservation is a stored workload with an expiry annotation: it
@@ -39,7 +39,7 @@ final class ReservationOperations {
     private static final long DEFAULT_DURATION_SECONDS = 300;
 
     private static final long MAX_DURATION_SECONDS = 86_400;
-private static final int MAX_ATTEMPTS = 4;
+    private static final int MAX_ATTEMPTS = 4;
 
     private final ResourceStore store;
     private final ManifestWriter manifestWriter;
@@ -57,27 +57,27 @@ private static final int MAX_ATTEMPTS = 4;
     }
 
     ReserveResponse reserve(ReserveRequest request, UserIdentity caller, Placer placer) {
-return retryOnConflict(() -> tryReserve(request, caller, placer));
-}
+        return retryOnConflict(() -> tryReserve(request, caller, placer));
+    }
 
-ReleaseResponse release(ReleaseRequest request, UserIdentity caller) {
-return retryOnConflict(() -> tryRelease(request, caller));
-}
+    ReleaseResponse release(ReleaseRequest request, UserIdentity caller) {
+        return retryOnConflict(() -> tryRelease(request, caller));
+    }
 
-/** Repeats a call after a conflict, which may come from a mere status update. */
-private static <T> T retryOnConflict(Supplier<T> call) {
-for (int attempt = 1; ; attempt++) {
-try {
-return call.get();
-} catch (RpcException e) {
-if (e.reason() != RpcException.Reason.CONFLICT || attempt == MAX_ATTEMPTS) {
-throw e;
-}
-}
-}
-}
+    /** Repeats a call after a conflict, which may come from a mere status update. */
+    private static <T> T retryOnConflict(Supplier<T> call) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return call.get();
+            } catch (RpcException e) {
+                if (e.reason() != RpcException.Reason.CONFLICT || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
 
-private ReserveResponse tryReserve(ReserveRequest request, UserIdentity caller, Placer placer) {
+    private ReserveResponse tryReserve(ReserveRequest request, UserIdentity caller, Placer placer) {
         long seconds = request.getSeconds() == 0 ? DEFAULT_DURATION_SECONDS : request.getSeconds();
         if (seconds > MAX_DURATION_SECONDS) {
             throw new RpcException(
@@ -88,22 +88,25 @@ private ReserveResponse tryReserve(ReserveRequest request, UserIdentity caller, 
                 manifestWriter.applyRequest(object, caller, ManifestWriter.FIELD_MANAGER, true);
         manifestWriter.authorize(caller, "patch", applyRequest.key());
         Optional<StoredObject> stored = store.get(applyRequest.key(), ReadConsistency.LINEARIZABLE);
-if (stored
-                .filter(existing -> ReservationAnnotation.expiry(existing.content()).isEmpty())
+        if (stored.filter(existing -> ReservationAnnotation.expiry(existing.content()).isEmpty())
                 .isPresent()) {
             throw new RpcException(
                     RpcException.Reason.CONFLICT,
                     applyRequest.key() + " already exists and is not a reservation");
         }
         if (object.at("/metadata/resourceVersion").asText("").isEmpty()) {
-// No object has revision zero, so an apply with that precondition can only create.
-object.withObject("/metadata").put("resourceVersion", stored.map(StoredObject::revision).orElse(Revision.ZERO).toString());
-}
-JsonNode annotations = object.at("/metadata/annotations");
-if (!annotations.isObject() && !annotations.isNull() && !annotations.isMissingNode()) {
-throw new RpcException(RpcException.Reason.INVALID, "metadata.annotations must be an object");
-}
-Instant expiresAt = clock.instant().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
+            // No object has revision zero, so an apply with that precondition can only create.
+            object.withObject("/metadata")
+                    .put(
+                            "resourceVersion",
+                            stored.map(StoredObject::revision).orElse(Revision.ZERO).toString());
+        }
+        JsonNode annotations = object.at("/metadata/annotations");
+        if (!annotations.isObject() && !annotations.isNull() && !annotations.isMissingNode()) {
+            throw new RpcException(
+                    RpcException.Reason.INVALID, "metadata.annotations must be an object");
+        }
+        Instant expiresAt = clock.instant().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
         object.withObject("/metadata")
                 .withObject("/annotations")
                 .put(ReservationAnnotation.UNTIL_ANNOTATION, expiresAt.toString());
@@ -115,7 +118,7 @@ Instant expiresAt = clock.instant().plusSeconds(seconds).truncatedTo(ChronoUnit.
     }
 
     private ReleaseResponse tryRelease(ReleaseRequest request, UserIdentity caller) {
-WorkloadRef workload = PlacementProtos.convertReference(request.getWorkload());
+        WorkloadRef workload = PlacementProtos.convertReference(request.getWorkload());
         ServedKind kind = manifestWriter.resolveKind(workload.apiVersion(), workload.kind());
         ResourceKey key = new ResourceKey(kind.type(), workload.namespace(), workload.name());
         manifestWriter.authorize(caller, "delete", key);
@@ -126,8 +129,9 @@ WorkloadRef workload = PlacementProtos.convertReference(request.getWorkload());
                     RpcException.Reason.NOT_FOUND, "there is no reservation for " + key);
         }
         ObjectNode options = Json.mapper().createObjectNode();
-options.putObject("preconditions").put("resourceVersion", stored.orElseThrow().revision().toString());
-ResourceRequest resourceRequest =
+        options.putObject("preconditions")
+                .put("resourceVersion", stored.orElseThrow().revision().toString());
+        ResourceRequest resourceRequest =
                 new ResourceRequest(
                         kind,
                         key.namespace(),
@@ -137,7 +141,8 @@ ResourceRequest resourceRequest =
                                 "DELETE",
                                 "/" + key.name(),
                                 Map.of(),
-                                "application/json", "application/json",
+                                "application/json",
+                                "application/json",
                                 ManifestWriter.FIELD_MANAGER,
                                 options.toString().getBytes(UTF_8),
                                 caller));

@@ -20,9 +20,9 @@ public final class RpcException extends RuntimeException {
         /** No policy selects the object. */
         NOT_SELECTED,
         /** The credentials are no longer valid. */
-UNAUTHENTICATED,
+        UNAUTHENTICATED,
 
-/** The caller lacks a required permission. */
+        /** The caller lacks a required permission. */
         FORBIDDEN,
         /** The request conflicts with the current state or a concurrent change. */
         CONFLICT,
@@ -42,17 +42,18 @@ UNAUTHENTICATED,
     }
 
     /** Converts an error of the Kubernetes API. */
-static RpcException from(ApiException error) {
-Reason reason = switch (error.status().code()) {
-case 403 -> Reason.FORBIDDEN;
-case 404 -> Reason.NOT_FOUND;
-case 409 -> Reason.CONFLICT;
-default -> Reason.INVALID;
-};
-return new RpcException(reason, error.status().message());
-}
+    static RpcException from(ApiException error) {
+        Reason reason =
+                switch (error.status().code()) {
+                    case 403 -> Reason.FORBIDDEN;
+                    case 404 -> Reason.NOT_FOUND;
+                    case 409 -> Reason.CONFLICT;
+                    default -> Reason.INVALID;
+                };
+        return new RpcException(reason, error.status().message());
+    }
 
-public Reason reason() {
+    public Reason reason() {
         return reason;
     }
 }

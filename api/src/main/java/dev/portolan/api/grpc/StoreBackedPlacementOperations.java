@@ -217,11 +217,11 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
     }
 
     @Override
-public void authorizeWatch(Namespace namespace, UserIdentity caller) {
-authorizeRead("watch", namespace, caller);
-}
+    public void authorizeWatch(Namespace namespace, UserIdentity caller) {
+        authorizeRead("watch", namespace, caller);
+    }
 
-private static void requireBatchSize(int count, String items) {
+    private static void requireBatchSize(int count, String items) {
         if (count > MAX_BATCH_SIZE) {
             throw new RpcException(
                     RpcException.Reason.INVALID,

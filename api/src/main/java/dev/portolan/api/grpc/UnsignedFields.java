@@ -1,32 +1,37 @@
 package dev.portolan.api.grpc;
 
-import java.util.List;
-
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
-/** The range check of unsigned protobuf fields. Java reads the upper half of their range as negative numbers, which would pass every check for a maximum. */
-final class UnsignedFields {
-private UnsignedFields() {}
+import java.util.List;
 
 /**
- * Checks a request and its nested messages.
- *
- * @throws RpcException if a value does not fit the signed type of the same width
+ * The range check of unsigned protobuf fields. Java reads the upper half of their range as negative
+ * numbers, which would pass every check for a maximum.
  */
-static void requireInRange(Message message) {
-message.getAllFields().forEach(UnsignedFields::check);
-}
+final class UnsignedFields {
+    private UnsignedFields() {}
 
-private static void check(FieldDescriptor field, Object value) {
-if (value instanceof List<?> items) {
-items.forEach(item -> check(field, item));
-} else if (value instanceof Message nested) {
-requireInRange(nested);
-} else if (field.getType() == FieldDescriptor.Type.UINT32 && (int) value < 0) {
-throw new RpcException(RpcException.Reason.INVALID, field.getName() + " must be less than 2^31");
-} else if (field.getType() == FieldDescriptor.Type.UINT64 && (long) value < 0) {
-throw new RpcException(RpcException.Reason.INVALID, field.getName() + " must be less than 2^63");
-}
-}
+    /**
+     * Checks a request and its nested messages.
+     *
+     * @throws RpcException if a value does not fit the signed type of the same width
+     */
+    static void requireInRange(Message message) {
+        message.getAllFields().forEach(UnsignedFields::check);
+    }
+
+    private static void check(FieldDescriptor field, Object value) {
+        if (value instanceof List<?> items) {
+            items.forEach(item -> check(field, item));
+        } else if (value instanceof Message nested) {
+            requireInRange(nested);
+        } else if (field.getType() == FieldDescriptor.Type.UINT32 && (int) value < 0) {
+            throw new RpcException(
+                    RpcException.Reason.INVALID, field.getName() + " must be less than 2^31");
+        } else if (field.getType() == FieldDescriptor.Type.UINT64 && (long) value < 0) {
+            throw new RpcException(
+                    RpcException.Reason.INVALID, field.getName() + " must be less than 2^63");
+        }
+    }
 }

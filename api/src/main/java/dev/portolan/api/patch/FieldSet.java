@@ -36,49 +36,51 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
     }
 
     /**
- * Collects the paths of a depth-first walk. Each path resumes from the prefix that it shares with
- * the previous one; otherwise a long list key would be compared once for every value below it.
- */
-static final class Builder {
-private final Node root = new Node();
+     * Collects the paths of a depth-first walk. Each path resumes from the prefix that it shares
+     * with the previous one; otherwise a long list key would be compared once for every value below
+     * it.
+     */
+    static final class Builder {
+        private final Node root = new Node();
 
-/** The nodes along the previous path, starting with the root. */
-private final List<Node> nodes = new ArrayList<>(List.of(root));
+        /** The nodes along the previous path, starting with the root. */
+        private final List<Node> nodes = new ArrayList<>(List.of(root));
 
-private List<PathElement> previous = List.of();
+        private List<PathElement> previous = List.of();
 
-@SuppressWarnings("ReferenceEquality") // Comparing the text is the cost to avoid.
-void add(List<PathElement> path) {
-int parents = path.size() - 1;
-int shared = 0;
-while (shared < Math.min(parents, nodes.size() - 1) && path.get(shared) == previous.get(shared)) {
-shared++;
-}
-nodes.subList(shared + 1, nodes.size()).clear();
-for (PathElement element : path.subList(shared, parents)) {
-nodes.add(nodes.getLast().children.computeIfAbsent(element, _ -> new Node()));
-}
-nodes.getLast().members.add(path.getLast());
-previous = path;
-}
+        @SuppressWarnings("ReferenceEquality") // Comparing the text is the cost to avoid.
+        void add(List<PathElement> path) {
+            int parents = path.size() - 1;
+            int shared = 0;
+            while (shared < Math.min(parents, nodes.size() - 1)
+                    && path.get(shared) == previous.get(shared)) {
+                shared++;
+            }
+            nodes.subList(shared + 1, nodes.size()).clear();
+            for (PathElement element : path.subList(shared, parents)) {
+                nodes.add(nodes.getLast().children.computeIfAbsent(element, _ -> new Node()));
+            }
+            nodes.getLast().members.add(path.getLast());
+            previous = path;
+        }
 
-FieldSet build() {
-return root.build();
-}
-}
+        FieldSet build() {
+            return root.build();
+        }
+    }
 
-private static final class Node {
-private final TreeSet<PathElement> members = new TreeSet<>();
-private final TreeMap<PathElement, Node> children = new TreeMap<>();
+    private static final class Node {
+        private final TreeSet<PathElement> members = new TreeSet<>();
+        private final TreeMap<PathElement, Node> children = new TreeMap<>();
 
-FieldSet build() {
-TreeMap<PathElement, FieldSet> built = new TreeMap<>();
-children.forEach((element, child) -> built.put(element, child.build()));
-return new FieldSet(members, built);
-}
-}
+        FieldSet build() {
+            TreeMap<PathElement, FieldSet> built = new TreeMap<>();
+            children.forEach((element, child) -> built.put(element, child.build()));
+            return new FieldSet(members, built);
+        }
+    }
 
-static FieldSet of(List<List<PathElement>> paths) {
+    static FieldSet of(List<List<PathElement>> paths) {
         Builder builder = new Builder();
         paths.forEach(builder::add);
         return builder.build();

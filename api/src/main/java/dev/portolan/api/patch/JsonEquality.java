@@ -2,8 +2,6 @@ package dev.portolan.api.patch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import java.util.Iterator;
-
 /**
  * Deep equality of JSON values in which numbers compare by value, as in Kubernetes: 1 equals 1.0.
  */
@@ -12,12 +10,12 @@ final class JsonEquality {
 
     static boolean equal(JsonNode left, JsonNode right) {
         return left.equals(JsonEquality::compareScalars, right);
-}
+    }
 
-private static int compareScalars(JsonNode left, JsonNode right) {
-if (left.isNumber() && right.isNumber()) {
-return left.decimalValue().compareTo(right.decimalValue());
-}
-return left.equals(right) ? 0 : 1;
-}
+    private static int compareScalars(JsonNode left, JsonNode right) {
+        if (left.isNumber() && right.isNumber()) {
+            return left.decimalValue().compareTo(right.decimalValue());
+        }
+        return left.equals(right) ? 0 : 1;
+    }
 }

@@ -29,7 +29,9 @@ public final class JsonMergePatch {
             return patch.deepCopy();
         }
         ObjectNode merged =
-                target instanceof ObjectNode object ? object : JsonNodeFactory.instance.objectNode();
+                target instanceof ObjectNode object
+                        ? object
+                        : JsonNodeFactory.instance.objectNode();
         for (Map.Entry<String, JsonNode> entry : patch.properties()) {
             if (entry.getValue().isNull()) {
                 merged.remove(entry.getKey());

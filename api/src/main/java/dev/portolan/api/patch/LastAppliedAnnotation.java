@@ -19,8 +19,8 @@ final class LastAppliedAnnotation {
     private LastAppliedAnnotation() {}
 
     /**
-     * Returns the fields that still have the value recorded in the annotation, plus the annotation itself. The set is empty
-     * without a valid annotation.
+     * Returns the fields that still have the value recorded in the annotation, plus the annotation
+     * itself. The set is empty without a valid annotation.
      */
     static FieldSet fields(Schema schema, JsonNode live) {
         JsonNode text = live.path("metadata").path("annotations").path(ANNOTATION);
@@ -36,7 +36,10 @@ final class LastAppliedAnnotation {
                                         PathElement.field("annotations"),
                                         PathElement.field(ANNOTATION))));
         FieldDiff drift = FieldDiffer.compare(schema, config, live);
-return FieldSetCollector.collect(schema, config).difference(drift.modified()).difference(drift.removed()).union(annotation);
+        return FieldSetCollector.collect(schema, config)
+                .difference(drift.modified())
+                .difference(drift.removed())
+                .union(annotation);
     }
 
     /** Writes {@code config} to the annotation if the object already has it. */

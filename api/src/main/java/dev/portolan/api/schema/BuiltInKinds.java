@@ -1,26 +1,25 @@
 package dev.portolan.api.schema;
 
-import java.util.HashMap;
-import java.util.Map;
-import dev.portolan.api.schema.column.BuiltInColumns;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.portolan.api.schema.column.TableCells;
-import java.util.Objects;
 
 import dev.portolan.api.schema.ServedKind.Names;
 import dev.portolan.api.schema.ServedKind.Origin;
 import dev.portolan.api.schema.ServedKind.ScalePaths;
+import dev.portolan.api.schema.column.BuiltInColumns;
 import dev.portolan.api.schema.column.PrinterColumn;
+import dev.portolan.api.schema.column.TableCells;
 import dev.portolan.model.resource.ResourceType;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 
-/** The reader of {@code kinds/built-in.yaml}, the table of supported Kubernetes kinds. */
+/** The reader of {@code built-in-kinds.yaml}, the table of supported Kubernetes kinds. */
 final class BuiltInKinds {
-    
+
     private static final ScalePaths SCALE =
             new ScalePaths(".spec.replicas", ".status.replicas", ".spec.selector");
 
@@ -28,31 +27,48 @@ final class BuiltInKinds {
 
     /** Returns the kinds in discovery order. */
     static List<ServedKind> all() {
-JsonNode table = BundledCrds.loadYaml("built-in-kinds.yaml");
-Map<String, PrinterColumn> shared = new HashMap<>(Map.of("Name", TableCells.NAME, "Age", TableCells.AGE));
-for (JsonNode column : table.required("sharedColumns")) {
-shared.put(column.required("name").asText(), BuiltInColumns.read(column));
-}
-return table.required("kinds").valueStream().map(entry -> read(entry, shared)).toList();
-}
+        JsonNode table = BundledCrds.loadYaml("built-in-kinds.yaml");
+        Map<String, PrinterColumn> shared =
+                new HashMap<>(Map.of("Name", TableCells.NAME, "Age", TableCells.AGE));
+        for (JsonNode column : table.required("sharedColumns")) {
+            shared.put(column.required("name").asText(), BuiltInColumns.read(column));
+        }
+        return table.required("kinds").valueStream().map(entry -> read(entry, shared)).toList();
+    }
 
-private static ServedKind read(JsonNode entry, Map<String, PrinterColumn> shared) {
-String kind = entry.required("kind").asText();
-String apiVersion = entry.required("apiVersion").asText();
-String version = apiVersion.substring(apiVersion.indexOf('/') + 1);
-String definition = entry.path("definition").asText(version + "." + kind);
-List<String> subresources = strings(entry.path("subresources"));
-return new ServedKind(new ResourceType(ResourceType.groupOf(apiVersion), entry.required("plural").asText()), version, kind,
-new Names(kind.toLowerCase(Locale.ROOT), strings(entry.path("shortNames")), strings(entry.path("categories")), kind + "List"),
-!entry.path("scope").asText().equals("Cluster"), Origin.BUILT_IN, subresources.contains("status"), subresources.contains("scale") ? Optional.of(SCALE) : Optional.empty(),
-entry.required("columns").valueStream().map(item -> column(item, shared)).toList(), definition, KubernetesSchemas.description(definition), KubernetesSchemas.schema(definition));
-}
+    private static ServedKind read(JsonNode entry, Map<String, PrinterColumn> shared) {
+        String kind = entry.required("kind").asText();
+        String apiVersion = entry.required("apiVersion").asText();
+        String version = apiVersion.substring(apiVersion.indexOf('/') + 1);
+        String definition = entry.path("definition").asText(version + "." + kind);
+        List<String> subresources = strings(entry.path("subresources"));
+        return new ServedKind(
+                new ResourceType(
+                        ResourceType.groupOf(apiVersion), entry.required("plural").asText()),
+                version,
+                kind,
+                new Names(
+                        kind.toLowerCase(Locale.ROOT),
+                        strings(entry.path("shortNames")),
+                        strings(entry.path("categories")),
+                        kind + "List"),
+                !entry.path("scope").asText().equals("Cluster"),
+                Origin.BUILT_IN,
+                subresources.contains("status"),
+                subresources.contains("scale") ? Optional.of(SCALE) : Optional.empty(),
+                entry.required("columns").valueStream().map(item -> column(item, shared)).toList(),
+                definition,
+                KubernetesSchemas.description(definition),
+                KubernetesSchemas.schema(definition));
+    }
 
-private static PrinterColumn column(JsonNode item, Map<String, PrinterColumn> shared) {
-return item.isTextual() ? Objects.requireNonNull(shared.get(item.asText()), () -> "unknown column " + item) : BuiltInColumns.read(item);
-}
+    private static PrinterColumn column(JsonNode item, Map<String, PrinterColumn> shared) {
+        return item.isTextual()
+                ? Objects.requireNonNull(shared.get(item.asText()), () -> "unknown column " + item)
+                : BuiltInColumns.read(item);
+    }
 
-private static List<String> strings(JsonNode list) {
-return list.valueStream().map(JsonNode::asText).toList();
-}
+    private static List<String> strings(JsonNode list) {
+        return list.valueStream().map(JsonNode::asText).toList();
+    }
 }

@@ -36,7 +36,6 @@ final class BundledCrds {
         return names.stream().flatMap(name -> read(name).stream()).toList();
     }
 
-
     private static List<ServedKind> read(String name) {
         return CrdParser.parse(
                 Document.wrap(load(name)), BundledCrds::resolveSchema, CrdColumnFunctions::byName);
@@ -58,10 +57,10 @@ final class BundledCrds {
     /** Reads {@code kinds/NAME.yaml} into a tree that the caller may modify. */
     static ObjectNode load(String name) {
         return loadYaml("kinds/" + name + ".yaml");
-}
+    }
 
-/** Reads a YAML resource, given its path relative to this package. */
-static ObjectNode loadYaml(String file) {
+    /** Reads a YAML resource, given its path relative to this package. */
+    static ObjectNode loadYaml(String file) {
         try (InputStream in =
                 Objects.requireNonNull(BundledCrds.class.getResourceAsStream(file), file)) {
             return (ObjectNode) YAML.readTree(in);

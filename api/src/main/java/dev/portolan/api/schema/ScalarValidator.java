@@ -1,7 +1,5 @@
 package dev.portolan.api.schema;
 
-import java.util.regex.Matcher;
-
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.schema.Schema.Scalar;
@@ -13,6 +11,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -91,8 +90,7 @@ final class ScalarValidator {
         if (scalar.pattern().isPresent() && value.asText().length() > MAX_PATTERN_INPUT_LENGTH) {
             return invalid(value, "must have at most " + MAX_PATTERN_INPUT_LENGTH + " characters");
         }
-        if (scalar.pattern().isPresent()
-                && !matches(scalar.pattern().get(), value.asText())) {
+        if (scalar.pattern().isPresent() && !matches(scalar.pattern().get(), value.asText())) {
             return invalid(value, "must match " + scalar.pattern().get());
         }
         return switch (scalar.format()) {
@@ -135,12 +133,12 @@ final class ScalarValidator {
     }
 
     /** Matches as Go does. In Java, {@code $} also matches before a final line break. */
-private static boolean matches(Pattern pattern, String text) {
-Matcher matcher = pattern.matcher(text);
-return matcher.find() && (matcher.end() == text.length() || !matcher.requireEnd());
-}
+    private static boolean matches(Pattern pattern, String text) {
+        Matcher matcher = pattern.matcher(text);
+        return matcher.find() && (matcher.end() == text.length() || !matcher.requireEnd());
+    }
 
-private static boolean isQuantity(String text) {
+    private static boolean isQuantity(String text) {
         try {
             Quantity.parse(text);
             return true;

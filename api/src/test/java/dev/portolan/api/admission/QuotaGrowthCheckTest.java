@@ -29,9 +29,10 @@ class QuotaGrowthCheckTest {
                 "1 | 2    | 3 | ''",
                 "1 | 2100m | 3 | quota team of namespace shop: 2 of 8 cpu used by others, 6300m"
                         + " asked for by the 3 running replicas",
-                "x | 3    | 3 | quota team of namespace shop: 2 of 8 cpu used by others, 9 asked for by the 3 running replicas",
-"x | 2    | 3 | ''",
-"1 | 1    | 9 | ''",
+                "x | 3    | 3 | quota team of namespace shop: 2 of 8 cpu used by others, 9 asked"
+                        + " for by the 3 running replicas",
+                "x | 2    | 3 | ''",
+                "1 | 1    | 9 | ''",
                 "1 | 500m | 9 | ''"
             })
     void deniesRequestIncreaseThatPushesRunningReplicasOverQuota(

@@ -1,20 +1,17 @@
 package dev.portolan.api.audit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.List;
-import java.time.InstantSource;
-import dev.portolan.model.resource.Document;
-import java.util.ArrayList;
-import dev.portolan.api.security.AuthenticationResult;
-import dev.portolan.api.kube.protocol.ApiRequest;
-import java.util.Map;
-import io.vertx.core.MultiMap;
-import dev.portolan.api.security.UserIdentity;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.RequestPath;
+import dev.portolan.api.security.AuthenticationResult;
+import dev.portolan.api.security.UserIdentity;
+import dev.portolan.model.resource.Document;
+
+import io.vertx.core.MultiMap;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +22,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -45,22 +46,35 @@ class AuditLogTest {
                 .isEqualTo("rw-------");
     }
 
-@Test
-void paddingHidesNeitherParametersNorTheBody() {
-List<String> lines = new ArrayList<>();
-var user = new UserIdentity("alice", List.of());
-String path = "/api/v1/namespaces/shop/configmaps";
-String query = "padding=" + "x".repeat(2000) + "&dryRun=All";
-byte[] body = ("{\"padding\":\"" + "x".repeat(300_000) + "\",\"data\":{\"k\":\"v\"}}").getBytes(UTF_8);
-RequestAudit audit = AuditLog.of(policy("{level: Request}"), lines::add, InstantSource.system()).begin(new AuditedRequest("POST", path, query, MultiMap.caseInsensitiveMultiMap(), null, _ -> {}), new AuthenticationResult.Authenticated(user));
+    @Test
+    void paddingHidesNeitherParametersNorTheBody() {
+        List<String> lines = new ArrayList<>();
+        var user = new UserIdentity("alice", List.of());
+        String path = "/api/v1/namespaces/shop/configmaps";
+        String query = "padding=" + "x".repeat(2000) + "&dryRun=All";
+        byte[] body =
+                ("{\"padding\":\"" + "x".repeat(300_000) + "\",\"data\":{\"k\":\"v\"}}")
+                        .getBytes(UTF_8);
+        RequestAudit audit =
+                AuditLog.of(policy("{level: Request}"), lines::add, InstantSource.system())
+                        .begin(
+                                new AuditedRequest(
+                                        "POST",
+                                        path,
+                                        query,
+                                        MultiMap.caseInsensitiveMultiMap(),
+                                        null,
+                                        _ -> {}),
+                                new AuthenticationResult.Authenticated(user));
 
-audit.recordRequestBody(new ApiRequest("POST", path, Map.of(), "", "application/json", "", body, user));
-audit.completed(201);
+        audit.recordRequestBody(
+                new ApiRequest("POST", path, Map.of(), "", "application/json", "", body, user));
+        audit.completed(201);
 
-Document event = Document.parse(lines.getLast());
-assertThat(event.text("requestURI")).endsWith("&dryRun=All");
-assertThat(event.text("requestObject", "data", "k")).isEqualTo("v");
-}
+        Document event = Document.parse(lines.getLast());
+        assertThat(event.text("requestURI")).endsWith("&dryRun=All");
+        assertThat(event.text("requestObject", "data", "k")).isEqualTo("v");
+    }
 
     @Test
     void countsLinesThatCannotBeQueuedOrWritten() throws IOException {

@@ -216,10 +216,10 @@ final class FakePlacementOperations implements PlacementOperations {
     }
 
     @Override
-public void authorizeWatch(Namespace namespace, UserIdentity caller) {}
+    public void authorizeWatch(Namespace namespace, UserIdentity caller) {}
 
-@Override
-public Subscription watch(
+    @Override
+    public Subscription watch(
             Namespace namespace, Optional<Revision> from, Watcher newWatcher, UserIdentity caller) {
         recordedCalls.add("watch " + namespace + " from " + from);
         watcher = Optional.of(newWatcher);

@@ -201,7 +201,7 @@ final class GrpcApiServerIT {
 
     @Test
     void enforcesClientDeadline() throws Exception {
-        
+
         assertThat(
                         client.statusWithin(
                                 Duration.ofMillis(300),

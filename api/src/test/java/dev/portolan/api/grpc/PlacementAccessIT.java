@@ -120,13 +120,14 @@ final class PlacementAccessIT {
     }
 
     @Test
-void rejectsOversizedWatchRequest() throws Exception {
-var request = WatchPlacementsRequest.newBuilder().setNamespace("n".repeat(5000)).build();
-assertThat(statusAsEditor(PlacementServiceGrpcClient.WatchPlacements, request)).isEqualTo(GrpcStatus.INVALID_ARGUMENT);
-}
+    void rejectsOversizedWatchRequest() throws Exception {
+        var request = WatchPlacementsRequest.newBuilder().setNamespace("n".repeat(5000)).build();
+        assertThat(statusAsEditor(PlacementServiceGrpcClient.WatchPlacements, request))
+                .isEqualTo(GrpcStatus.INVALID_ARGUMENT);
+    }
 
-@Test
-void rejectsOversizedBatch() throws Exception {
+    @Test
+    void rejectsOversizedBatch() throws Exception {
         PlaceBatchRequest batch =
                 PlaceBatchRequest.newBuilder()
                         .setDryRun(true)
@@ -269,18 +270,31 @@ void rejectsOversizedBatch() throws Exception {
         assertThat(federation.deployment("strange")).isEmpty();
     }
 
-@Test
-void rejectsUnsignedValuesThatJavaReadsAsNegative() throws Exception {
-var explain = ExplainRequest.newBuilder().setWorkload(reference("web"));
-var whatIf = WhatIfRequest.newBuilder();
-whatIf.addSuppositionsBuilder().getScaledBuilder().setReplicas(-1);
+    @Test
+    void rejectsUnsignedValuesThatJavaReadsAsNegative() throws Exception {
+        var explain = ExplainRequest.newBuilder().setWorkload(reference("web"));
+        var whatIf = WhatIfRequest.newBuilder();
+        whatIf.addSuppositionsBuilder().getScaledBuilder().setReplicas(-1);
 
-assertThat(List.of(
-statusAsEditor(PlacementServiceGrpcClient.Explain, explain.setRevision(-1).build()),
-statusAsEditor(PlacementServiceGrpcClient.WhatIf, whatIf.build()),
-statusAsEditor(PlacementServiceGrpcClient.WatchPlacements, WatchPlacementsRequest.newBuilder().setFromRevision(-1).build()),
-statusAsEditor(PlacementServiceGrpcClient.Reserve, ReserveRequest.newBuilder().setManifest(deployment("web", 1)).setSeconds(-1).build()))).containsOnly(GrpcStatus.INVALID_ARGUMENT);
-}
+        assertThat(
+                        List.of(
+                                statusAsEditor(
+                                        PlacementServiceGrpcClient.Explain,
+                                        explain.setRevision(-1).build()),
+                                statusAsEditor(PlacementServiceGrpcClient.WhatIf, whatIf.build()),
+                                statusAsEditor(
+                                        PlacementServiceGrpcClient.WatchPlacements,
+                                        WatchPlacementsRequest.newBuilder()
+                                                .setFromRevision(-1)
+                                                .build()),
+                                statusAsEditor(
+                                        PlacementServiceGrpcClient.Reserve,
+                                        ReserveRequest.newBuilder()
+                                                .setManifest(deployment("web", 1))
+                                                .setSeconds(-1)
+                                                .build())))
+                .containsOnly(GrpcStatus.INVALID_ARGUMENT);
+    }
 
     @Test
     void authenticatesWithClientCertificate() throws Exception {

@@ -1,11 +1,10 @@
 package dev.portolan.api.grpc;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
-
 import static dev.portolan.api.grpc.ShopDeployments.deployment;
 import static dev.portolan.api.grpc.ShopDeployments.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.grpc.v1.ExplainRequest;
@@ -124,35 +123,56 @@ final class PlacementApiIT {
         await().atMost(TIMEOUT).until(() -> federation.placement("dropped").isEmpty());
 
         reserve("over", 60);
-client.status(PlacementServiceGrpcClient.Reserve, reservation("over", 1), PlacementApiFixture.ADMIN_TOKEN); // May expire before the response.
+        client.status(
+                PlacementServiceGrpcClient.Reserve,
+                reservation("over", 1),
+                PlacementApiFixture.ADMIN_TOKEN); // May expire before the response.
         await().atMost(TIMEOUT).until(() -> federation.deployment("over").isEmpty());
         await().atMost(TIMEOUT).until(() -> federation.placement("over").isEmpty());
     }
 
     @Test
-void reserveAndReleaseSpareAWorkloadThatIsPlacedConcurrently() throws Exception {
-reserve("released", 60);
-placeBeforeNextWrite("released");
-assertThat(client.status(PlacementServiceGrpcClient.Release, ReleaseRequest.newBuilder().setWorkload(reference("released")).build(), PlacementApiFixture.ADMIN_TOKEN)).isEqualTo(GrpcStatus.NOT_FOUND);
-assertThat(federation.deployment("released")).isPresent();
+    void reserveAndReleaseSpareAWorkloadThatIsPlacedConcurrently() throws Exception {
+        reserve("released", 60);
+        placeBeforeNextWrite("released");
+        assertThat(
+                        client.status(
+                                PlacementServiceGrpcClient.Release,
+                                ReleaseRequest.newBuilder()
+                                        .setWorkload(reference("released"))
+                                        .build(),
+                                PlacementApiFixture.ADMIN_TOKEN))
+                .isEqualTo(GrpcStatus.NOT_FOUND);
+        assertThat(federation.deployment("released")).isPresent();
 
-placeBeforeNextWrite("reserved");
-assertThat(client.status(PlacementServiceGrpcClient.Reserve, reservation("reserved", 60), PlacementApiFixture.ADMIN_TOKEN)).isEqualTo(GrpcStatus.ABORTED);
-assertThat(annotations("reserved")).doesNotContainKey("portolan.dev/reserved-until");
-}
+        placeBeforeNextWrite("reserved");
+        assertThat(
+                        client.status(
+                                PlacementServiceGrpcClient.Reserve,
+                                reservation("reserved", 60),
+                                PlacementApiFixture.ADMIN_TOKEN))
+                .isEqualTo(GrpcStatus.ABORTED);
+        assertThat(annotations("reserved")).doesNotContainKey("portolan.dev/reserved-until");
+    }
 
-private void placeBeforeNextWrite(String name) {
-federation.store().beforeWrite(_ -> {
-federation.store().beforeWrite(_ -> {});
-assertThatCode(() -> place(deployment(name, 2), false)).doesNotThrowAnyException();
-});
-}
+    private void placeBeforeNextWrite(String name) {
+        federation
+                .store()
+                .beforeWrite(_ -> {
+                    federation.store().beforeWrite(_ -> {});
+                    assertThatCode(() -> place(deployment(name, 2), false))
+                            .doesNotThrowAnyException();
+                });
+    }
 
-private static ReserveRequest reservation(String name, int seconds) {
-return ReserveRequest.newBuilder().setManifest(deployment(name, 2)).setSeconds(seconds).build();
-}
+    private static ReserveRequest reservation(String name, int seconds) {
+        return ReserveRequest.newBuilder()
+                .setManifest(deployment(name, 2))
+                .setSeconds(seconds)
+                .build();
+    }
 
-private static ReserveResponse reserve(String name, int seconds) throws Exception {
+    private static ReserveResponse reserve(String name, int seconds) throws Exception {
         return client.call(
                 PlacementServiceGrpcClient.Reserve,
                 reservation(name, seconds),

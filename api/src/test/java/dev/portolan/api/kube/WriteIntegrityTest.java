@@ -1,98 +1,127 @@
 package dev.portolan.api.kube;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+import java.util.Map;
 
 /** Writes that must not remove or take over more than they name. */
 class WriteIntegrityTest {
-private static final String SHOP = "/api/v1/namespaces/shop";
-private static final String SECRET = SHOP + "/secrets/a";
-private static final String SERVICE = SHOP + "/services/a";
+    private static final String SHOP = "/api/v1/namespaces/shop";
+    private static final String SECRET = SHOP + "/secrets/a";
+    private static final String SERVICE = SHOP + "/services/a";
 
-private final InProcessApiClient api = new InProcessApiClient();
+    private final InProcessApiClient api = new InProcessApiClient();
 
-@BeforeEach
-void createNamespaceAndSecret() {
-assertThat(apply(SHOP, "owner", "metadata: {labels: {a: b}}").code()).isEqualTo(201);
-assertThat(apply(SECRET, "owner", "{metadata: {labels: {a: b}, finalizers: [a.b/c]}, data: {k: YQ==}}").code()).isEqualTo(201);
-}
+    @BeforeEach
+    void createNamespaceAndSecret() {
+        assertThat(apply(SHOP, "owner", "metadata: {labels: {a: b}}").code()).isEqualTo(201);
+        assertThat(
+                        apply(
+                                        SECRET,
+                                        "owner",
+                                        "{metadata: {labels: {a: b}, finalizers: [a.b/c]}, data:"
+                                                + " {k: YQ==}}")
+                                .code())
+                .isEqualTo(201);
+    }
 
-@Test
-void anUpdateDoesNotRemoveATerminatingNamespaceThatHasObjects() {
-api.delete(SHOP, "");
-patch(SHOP, "{'metadata':{'labels':{'a':'c'}}}");
-assertThat(api.get(SHOP).text("metadata", "labels", "a")).isEqualTo("c");
+    @Test
+    void anUpdateDoesNotRemoveATerminatingNamespaceThatHasObjects() {
+        api.delete(SHOP, "");
+        patch(SHOP, "{'metadata':{'labels':{'a':'c'}}}");
+        assertThat(api.get(SHOP).text("metadata", "labels", "a")).isEqualTo("c");
 
-patch(SECRET, "{'metadata':{'finalizers':null}}");
-assertThat(api.get(SHOP).code()).isEqualTo(404);
-}
+        patch(SECRET, "{'metadata':{'finalizers':null}}");
+        assertThat(api.get(SHOP).code()).isEqualTo(404);
+    }
 
-@Test
-void removingTheLastFinalizerRemovesAnEmptyTerminatingNamespace() {
-patch(SECRET, "{'metadata':{'finalizers':null}}");
-patch(SHOP, "{'metadata':{'finalizers':['a.b/c']}}");
-api.delete(SHOP, "");
+    @Test
+    void removingTheLastFinalizerRemovesAnEmptyTerminatingNamespace() {
+        patch(SECRET, "{'metadata':{'finalizers':null}}");
+        patch(SHOP, "{'metadata':{'finalizers':['a.b/c']}}");
+        api.delete(SHOP, "");
 
-assertThat(patch(SHOP, "{'metadata':{'finalizers':null}}").code()).isEqualTo(200);
-assertThat(api.get(SHOP).code()).isEqualTo(404);
-}
+        assertThat(patch(SHOP, "{'metadata':{'finalizers':null}}").code()).isEqualTo(200);
+        assertThat(api.get(SHOP).code()).isEqualTo(404);
+    }
 
-@Test
-void anApplyOwnsOnlyTheFieldsOfItsSubresource() {
-String service = "{metadata: {labels: {a: #}}, spec: {externalName: #}, status: {loadBalancer: {ingress: [{hostname: #}]}}}";
-apply(SERVICE, "owner", service.replace("#", "one"));
+    @Test
+    void anApplyOwnsOnlyTheFieldsOfItsSubresource() {
+        String service =
+                "{metadata: {labels: {a: #}}, spec: {externalName: #}, status: {loadBalancer:"
+                        + " {ingress: [{hostname: #}]}}}";
+        apply(SERVICE, "owner", service.replace("#", "one"));
 
-assertThat(apply(SERVICE + "/status", "reporter", service.replace("#", "two")).json().items("metadata", "managedFields"))
-.extracting(entry -> entry.path("fieldsV1").propertyStream().map(Map.Entry::getKey).toList())
-.containsExactly(List.of("f:metadata", "f:spec"), List.of("f:status"));
-}
+        assertThat(
+                        apply(SERVICE + "/status", "reporter", service.replace("#", "two"))
+                                .json()
+                                .items("metadata", "managedFields"))
+                .extracting(entry ->
+                        entry.path("fieldsV1").propertyStream().map(Map.Entry::getKey).toList())
+                .containsExactly(List.of("f:metadata", "f:spec"), List.of("f:status"));
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"{'metadata':'x'}", "{'metadata':{'labels':'x'}}", "{'metadata':{'labels':[]}}", "{'stringData':'x'}", "{'data':'x','stringData':{}}"})
-void aValueOfTheWrongTypeDoesNotEraseAMap(String json) {
-assertThat(patch(SECRET, json).code()).isIn(400, 422);
-patch(SHOP, json);
-assertThat(api.get(SHOP).json().labels()).containsEntry("a", "b");
-}
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'metadata':'x'}",
+                "{'metadata':{'labels':'x'}}",
+                "{'metadata':{'labels':[]}}",
+                "{'stringData':'x'}",
+                "{'data':'x','stringData':{}}"
+            })
+    void aValueOfTheWrongTypeDoesNotEraseAMap(String json) {
+        assertThat(patch(SECRET, json).code()).isIn(400, 422);
+        patch(SHOP, json);
+        assertThat(api.get(SHOP).json().labels()).containsEntry("a", "b");
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"{'immutable':false}", "{'data':null}", "{'stringData':{'k':'b'}}"})
-void anImmutableSecretKeepsItsData(String json) {
-patch(SECRET, "{'immutable':true}");
+    @ParameterizedTest
+    @ValueSource(strings = {"{'immutable':false}", "{'data':null}", "{'stringData':{'k':'b'}}"})
+    void anImmutableSecretKeepsItsData(String json) {
+        patch(SECRET, "{'immutable':true}");
 
-assertThat(patch(SECRET, json).text("message")).contains("field is immutable when `immutable` is set");
-assertThat(patch(SECRET, "{'metadata':{'labels':null},'stringData':{'k':'a'}}").code()).isEqualTo(200);
-}
+        assertThat(patch(SECRET, json).text("message"))
+                .contains("field is immutable when `immutable` is set");
+        assertThat(patch(SECRET, "{'metadata':{'labels':null},'stringData':{'k':'a'}}").code())
+                .isEqualTo(200);
+    }
 
-@Test
-void kubectlConflictsWithAChangeSinceTheLastClientSideApply() {
-apply(SECRET, "client-side", """
-        metadata:
-          annotations:
-            kubectl.kubernetes.io/last-applied-configuration: '{"data":{"k":"YQ=="}}'
-        """);
-patch(SECRET, "{'data':{'k':'Yg=='}}");
+    @Test
+    void kubectlConflictsWithAChangeSinceTheLastClientSideApply() {
+        apply(
+                SECRET,
+                "client-side",
+                """
+                metadata:
+                  annotations:
+                    kubectl.kubernetes.io/last-applied-configuration: '{"data":{"k":"YQ=="}}'
+                """);
+        patch(SECRET, "{'data':{'k':'Yg=='}}");
 
-assertThat(apply(SECRET, "kubectl", "data: {k: YQ==}").code()).isEqualTo(409);
-}
+        assertThat(apply(SECRET, "kubectl", "data: {k: YQ==}").code()).isEqualTo(409);
+    }
 
-@Test
-void aPatternRejectsATrailingLineBreak() {
-String path = "/apis/portolan.dev/v1alpha1/memberclusters/a";
+    @Test
+    void aPatternRejectsATrailingLineBreak() {
+        String path = "/apis/portolan.dev/v1alpha1/memberclusters/a";
 
-assertThat(apply(path, "owner", "spec: {endpoint: \"https://a/\\n\"}").text("message")).contains("must match");
-}
+        assertThat(apply(path, "owner", "spec: {endpoint: \"https://a/\\n\"}").text("message"))
+                .contains("must match");
+    }
 
-private InProcessApiClient.Response apply(String path, String manager, String yaml) {
-return api.call("PATCH", path + "?fieldManager=" + manager, "application/apply-patch+yaml", yaml);
-}
+    private InProcessApiClient.Response apply(String path, String manager, String yaml) {
+        return api.call(
+                "PATCH", path + "?fieldManager=" + manager, "application/apply-patch+yaml", yaml);
+    }
 
-private InProcessApiClient.Response patch(String path, String singleQuotedJson) {
-return api.mergePatch(path, singleQuotedJson.replace('\'', '"'));
-}
+    private InProcessApiClient.Response patch(String path, String singleQuotedJson) {
+        return api.mergePatch(path, singleQuotedJson.replace('\'', '"'));
+    }
 }

@@ -1,12 +1,14 @@
 package dev.portolan.members.connect;
 
-import java.util.LinkedHashSet;
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.model.cluster.ClusterName;
-import java.util.List;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
+
 import java.util.ArrayList;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -15,9 +17,9 @@ import java.util.Set;
  * @param cached the result of the previous run
  */
 record ApiDiscovery(ClusterName member, MemberApi api, ApiCatalog cached) {
-private static final String JSON = "application/json";
+    private static final String JSON = "application/json";
 
-ApiCatalog run() {
+    ApiCatalog run() {
         Document core = getDiscoveryDocument("api", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         Document groups = getDiscoveryDocument("apis", ApiCatalog.AGGREGATED_ACCEPT_HEADER);
         List<ApiCatalog.Resource> resources = new ArrayList<>();
@@ -73,5 +75,4 @@ ApiCatalog run() {
                                 MemberException.Reason.REFUSED,
                                 "discover " + path + ": not found (HTTP 404)"));
     }
-
 }

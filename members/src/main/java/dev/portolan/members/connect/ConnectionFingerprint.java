@@ -1,12 +1,10 @@
 package dev.portolan.members.connect;
 
 import com.google.common.hash.Hashing;
+
 import dev.portolan.model.resource.Document;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -27,7 +25,8 @@ public record ConnectionFingerprint(String digest) {
                         + member.at("spec", "credentialsRef")
                         + secret.map(found -> " " + found.at("data") + " " + found.at("stringData"))
                                 .orElse("");
-        return new ConnectionFingerprint(Hashing.sha256().hashString(parts, StandardCharsets.UTF_8).toString());
+        return new ConnectionFingerprint(
+                Hashing.sha256().hashString(parts, StandardCharsets.UTF_8).toString());
     }
 
     @Override

@@ -1,7 +1,5 @@
 package dev.portolan.members.connect;
 
-import java.util.Optional;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -23,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -249,7 +248,7 @@ public final class MemberApi {
         return new MemberException(member, MemberException.Reason.UNREACHABLE, message, cause);
     }
 
-/** Returns the body, or empty for a 404. Throws {@link MemberException} for any other error. */
+    /** Returns the body, or empty for a 404. Throws {@link MemberException} for any other error. */
     Optional<Document> bodyIfFound(Response response, String action) {
         if (response.code() == 404) {
             return Optional.empty();
@@ -259,5 +258,4 @@ public final class MemberApi {
         }
         return Optional.of(response.body());
     }
-
 }

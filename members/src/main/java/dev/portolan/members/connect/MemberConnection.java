@@ -1,7 +1,5 @@
 package dev.portolan.members.connect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.members.ManagedMetadata;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
@@ -15,12 +13,9 @@ import dev.portolan.model.resource.ResourceType;
 import io.fabric8.kubernetes.client.KubernetesClient;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -31,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class MemberConnection implements AutoCloseable {
     private static final int MAX_CONFLICT_ATTEMPTS = 4;
-    
 
     /**
      * A resourceVersion that no object has. Server-side apply ignores it when it creates an object
@@ -74,10 +68,10 @@ public final class MemberConnection implements AutoCloseable {
      * on servers before Kubernetes 1.26.
      */
     public ApiCatalog discover() {
-ApiCatalog found = new ApiDiscovery(member, api, catalog).run();
-catalog = found;
-return found;
-}
+        ApiCatalog found = new ApiDiscovery(member, api, catalog).run();
+        catalog = found;
+        return found;
+    }
 
     /** Returns the API resource of a type. On a cache miss, repeats discovery before it fails. */
     public ApiCatalog.Resource resource(ResourceType type) {

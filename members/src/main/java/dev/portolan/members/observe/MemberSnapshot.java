@@ -24,7 +24,6 @@ public record MemberSnapshot(
         Map<ResourceType, Map<ResourceKey, Document>> objects,
         boolean synced,
         Map<ResourceType, String> unwatchableTypes) {
-    
 
     public MemberSnapshot {
         Map<ResourceType, Map<ResourceKey, Document>> copy = new HashMap<>();

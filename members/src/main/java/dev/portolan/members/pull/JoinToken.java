@@ -1,7 +1,8 @@
 package dev.portolan.members.pull;
 
-import com.google.common.hash.Hashing;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
 
 import dev.portolan.members.connect.SecretData;
 import dev.portolan.model.resource.Document;
@@ -9,8 +10,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;

@@ -190,7 +190,7 @@ public final class MemberStatusReporter {
      */
     private static boolean tryWriteBatch(
             List<Write> writes, Function<List<Write>, WriteOutcome> store) {
-        
+
         try {
             return writes.stream().map(Write::key).distinct().count() == writes.size()
                     && store.apply(writes) instanceof WriteOutcome.Written;
@@ -201,5 +201,4 @@ public final class MemberStatusReporter {
             throw e;
         }
     }
-
-    }
+}

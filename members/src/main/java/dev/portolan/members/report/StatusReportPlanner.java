@@ -44,11 +44,10 @@ final class StatusReportPlanner {
     }
 
     /** Returns the writes in the order in which they must be made. */
-    List<Write> plan(
-            FederationSnapshot snapshot, Map<ClusterName, MemberView> views, Instant now) {
+    List<Write> plan(FederationSnapshot snapshot, Map<ClusterName, MemberView> views, Instant now) {
         manifests.startPass();
         List<Write> writes = new ArrayList<>(serviceWrites(snapshot, views, now));
-var servingRule =
+        var servingRule =
                 new ServingRule(
                         snapshot.members().values().stream()
                                 .map(FederationSnapshot.Member::cluster)
@@ -71,9 +70,7 @@ var servingRule =
                                         servingRule,
                                         placedTypes.getOrDefault(name, Set.of()),
                                         now)
-                                .ifPresent(changed ->
-                                        writes.add(
-                                                update(member.object(), changed)));
+                                .ifPresent(changed -> writes.add(update(member.object(), changed)));
                     }
                 });
         snapshot.placements()
@@ -81,9 +78,7 @@ var servingRule =
                 .forEach(placed ->
                         setAside.runIsolated(
                                 placed.object(),
-                                () ->
-                                        planPlacementStatus(
-                                                snapshot, placed, views, now, writes)));
+                                () -> planPlacementStatus(snapshot, placed, views, now, writes)));
         snapshot.statusTemplates()
                 .forEach(template ->
                         setAside.runIsolated(

@@ -138,7 +138,7 @@ class MemberAgentIT {
         assertThat(api.heartbeats).hasValue(heartbeatsAtPause);
         api.broken = true;
         running.release();
-await().atMost(TIMEOUT).until(() -> api.failures.get() > 0);
+        await().atMost(TIMEOUT).until(() -> api.failures.get() > 0);
         api.broken = false;
         await().atMost(TIMEOUT).until(() -> api.heartbeats.get() > heartbeatsAtPause);
     }
@@ -156,7 +156,7 @@ await().atMost(TIMEOUT).until(() -> api.failures.get() > 0);
         volatile List<LatencyPeer> peers = List.of();
         volatile List<LatencySample> latency = List.of();
         volatile boolean broken;
-final AtomicInteger failures = new AtomicInteger();
+        final AtomicInteger failures = new AtomicInteger();
 
         @Override
         public void renewHeartbeat(Instant now) {
@@ -178,7 +178,7 @@ final AtomicInteger failures = new AtomicInteger();
 
         private void failIfBroken() {
             if (broken) {
-failures.incrementAndGet();
+                failures.incrementAndGet();
                 throw new MemberException(
                         new ClusterName("fra"), MemberException.Reason.UNREACHABLE, "broken");
             }

@@ -68,19 +68,19 @@ final class ApplyHandler {
         AdmissionPipeline.Decoded decoded =
                 pipeline.decode(resourceRequest.kind(), body, resourceRequest.request());
         ObjectNode config = decoded.object();
-retainWritableFields(resourceRequest, config);
+        retainWritableFields(resourceRequest, config);
         List<String> warnings = decoded.warnings();
         for (int attempt = resourceRequest.isDryRun() ? 1 : 0;
                 attempt < OptimisticStore.MAX_ATTEMPTS;
                 attempt++) {
             Optional<StoredObject> current = store.readForAttempt(resourceRequest.key(), attempt);
             if (current.isPresent() && !matchesResourceVersion(config, current.get())) {
-if (attempt == 0) {
-continue; // The local copy may be stale. Retry with a linearizable read.
-}
-throw ApiErrors.staleResourceVersion(resourceRequest.key());
-}
-Optional<ApiResponse.Buffered> response =
+                if (attempt == 0) {
+                    continue; // The local copy may be stale. Retry with a linearizable read.
+                }
+                throw ApiErrors.staleResourceVersion(resourceRequest.key());
+            }
+            Optional<ApiResponse.Buffered> response =
                     current.isPresent()
                             ? update(resourceRequest, current.get(), config, warnings)
                             : create(resourceRequest, config, warnings);
@@ -92,21 +92,21 @@ Optional<ApiResponse.Buffered> response =
     }
 
     /** Drops the fields that the request cannot write, so that it does not take their ownership. */
-private static void retainWritableFields(ResourceRequest resourceRequest, ObjectNode config) {
-if (resourceRequest.isStatus()) {
-config.retain("apiVersion", "kind", "metadata", "status");
-config.withObject("/metadata").retain("name", "namespace", "uid", "resourceVersion");
-} else if (resourceRequest.kind().hasStatus()) {
-config.remove("status");
-}
-}
+    private static void retainWritableFields(ResourceRequest resourceRequest, ObjectNode config) {
+        if (resourceRequest.isStatus()) {
+            config.retain("apiVersion", "kind", "metadata", "status");
+            config.withObject("/metadata").retain("name", "namespace", "uid", "resourceVersion");
+        } else if (resourceRequest.kind().hasStatus()) {
+            config.remove("status");
+        }
+    }
 
-private static boolean matchesResourceVersion(ObjectNode config, StoredObject current) {
-String expected = config.path("metadata").path("resourceVersion").asText();
-return expected.isEmpty() || expected.equals(current.revision().toString());
-}
+    private static boolean matchesResourceVersion(ObjectNode config, StoredObject current) {
+        String expected = config.path("metadata").path("resourceVersion").asText();
+        return expected.isEmpty() || expected.equals(current.revision().toString());
+    }
 
-private Optional<ApiResponse.Buffered> create(
+    private Optional<ApiResponse.Buffered> create(
             ResourceRequest resourceRequest, ObjectNode config, List<String> warnings) {
         if (!resourceRequest.subresource().isEmpty()) {
             throw ApiErrors.notFound(resourceRequest.key());

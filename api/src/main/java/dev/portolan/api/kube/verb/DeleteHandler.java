@@ -87,9 +87,9 @@ final class DeleteHandler {
         DeleteOptions options = DeleteOptions.of(resourceRequest);
         ListPage page = readHandler.page(resourceRequest);
         for (StoredObject object : page.items()) {
-authorizer.authorizeDelete(resourceRequest.request().caller(), object);
-options.checkPreconditions(object);
-}
+            authorizer.authorizeDelete(resourceRequest.request().caller(), object);
+            options.checkPreconditions(object);
+        }
         List<StoredObject> deleted = new ArrayList<>();
         for (StoredObject object : page.items()) {
             try {
@@ -113,7 +113,7 @@ options.checkPreconditions(object);
             throw ApiErrors.forbidden(key, "this namespace may not be deleted");
         }
         // A stale local copy would fail a precondition that holds.
-for (int attempt = options.dryRun() || options.hasPreconditions() ? 1 : 0;
+        for (int attempt = options.dryRun() || options.hasPreconditions() ? 1 : 0;
                 attempt < OptimisticStore.MAX_ATTEMPTS;
                 attempt++) {
             StoredObject current =

@@ -64,11 +64,11 @@ record DeleteOptions(
     }
 
     boolean hasPreconditions() {
-return !uid.isEmpty() || !resourceVersion.isEmpty();
-}
+        return !uid.isEmpty() || !resourceVersion.isEmpty();
+    }
 
-/**
- * Checks the preconditions against an object.
+    /**
+     * Checks the preconditions against an object.
      *
      * @throws ApiException 409 if one fails
      */

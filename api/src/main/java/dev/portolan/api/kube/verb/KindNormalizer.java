@@ -51,7 +51,8 @@ final class KindNormalizer {
 
     private static void normalizeNamespace(ObjectNode namespace) {
         ObjectNode metadata = (ObjectNode) namespace.get("metadata");
-        MetadataRules.objectField(metadata, "labels").put("kubernetes.io/metadata.name", metadata.path("name").asText());
+        MetadataRules.objectField(metadata, "labels")
+                .put("kubernetes.io/metadata.name", metadata.path("name").asText());
         if (!(namespace.get("status") instanceof ObjectNode)) {
             namespace.putObject("status").put("phase", "Active");
         }
@@ -60,13 +61,13 @@ final class KindNormalizer {
     /** Moves the write-only {@code stringData} into {@code data}, encoded as Base64. */
     private static void encodeStringData(ObjectNode secret) {
         if (!secret.hasNonNull("stringData")) {
-secret.remove("stringData");
-return;
-}
-ObjectNode entries = MetadataRules.objectField(secret, "stringData");
-ObjectNode data = MetadataRules.objectField(secret, "data");
-secret.remove("stringData");
-entries.properties()
+            secret.remove("stringData");
+            return;
+        }
+        ObjectNode entries = MetadataRules.objectField(secret, "stringData");
+        ObjectNode data = MetadataRules.objectField(secret, "data");
+        secret.remove("stringData");
+        entries.properties()
                 .forEach(entry ->
                         data.put(
                                 entry.getKey(),

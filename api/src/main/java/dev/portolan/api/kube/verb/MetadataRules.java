@@ -45,12 +45,13 @@ final class MetadataRules {
         requireEqual("kind", object.path("kind").asText(), kind.kind());
         object.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
         ObjectNode metadata = objectField(object, "metadata");
-// Clients render absent times as null, and absent maps as empty ones.
+        // Clients render absent times as null, and absent maps as empty ones.
         metadata.properties()
                 .removeIf(entry ->
                         entry.getValue().isNull()
                                 || (MAP_FIELDS.contains(entry.getKey())
-                                        && entry.getValue().isObject() && entry.getValue().isEmpty()));
+                                        && entry.getValue().isObject()
+                                        && entry.getValue().isEmpty()));
         String namespace = metadata.path("namespace").asText();
         if (!kind.namespaced()) {
             metadata.remove("namespace");
@@ -79,18 +80,18 @@ final class MetadataRules {
     }
 
     /**
- * Returns the object in a field, and creates it if the field is absent or null.
- *
- * @throws ApiException 400 if the field has another type
- */
-static ObjectNode objectField(ObjectNode parent, String field) {
-if (parent.hasNonNull(field) && !parent.get(field).isObject()) {
-throw ApiErrors.badRequest(field + " must be an object");
-}
-return parent.withObjectProperty(field);
-}
+     * Returns the object in a field, and creates it if the field is absent or null.
+     *
+     * @throws ApiException 400 if the field has another type
+     */
+    static ObjectNode objectField(ObjectNode parent, String field) {
+        if (parent.hasNonNull(field) && !parent.get(field).isObject()) {
+            throw ApiErrors.badRequest(field + " must be an object");
+        }
+        return parent.withObjectProperty(field);
+    }
 
-private static void requireEqual(String fieldName, String actual, String required) {
+    private static void requireEqual(String fieldName, String actual, String required) {
         if (!actual.isEmpty() && !actual.equals(required)) {
             throw ApiErrors.badRequest(
                     "the "

@@ -1,8 +1,5 @@
 package dev.portolan.api.kube.verb;
 
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceType;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.protocol.ApiErrors;
@@ -10,7 +7,9 @@ import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.table.ObjectRenderer;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 import java.time.Instant;
@@ -129,12 +128,13 @@ final class UpdateHandler {
             return Optional.of(
                     new StoredObject(current.key(), current.created(), current.revision(), next));
         }
-        if (current.key().type().equals(ResourceType.NAMESPACES) && MetadataRules.isTerminating(next)) {
-Optional<StoredObject> replaced = store.tryReplace(current, next);
-namespaceDeleter.finishDeletionIfEmpty(Namespace.of(current.key().name()));
-return replaced;
-}
-if (MetadataRules.isTerminating(next) && MetadataRules.finalizers(next).isEmpty()) {
+        if (current.key().type().equals(ResourceType.NAMESPACES)
+                && MetadataRules.isTerminating(next)) {
+            Optional<StoredObject> replaced = store.tryReplace(current, next);
+            namespaceDeleter.finishDeletionIfEmpty(Namespace.of(current.key().name()));
+            return replaced;
+        }
+        if (MetadataRules.isTerminating(next) && MetadataRules.finalizers(next).isEmpty()) {
             Optional<StoredObject> removed = store.tryRemove(current);
             removed.ifPresent(
                     object -> namespaceDeleter.finishDeletionIfEmpty(object.key().namespace()));

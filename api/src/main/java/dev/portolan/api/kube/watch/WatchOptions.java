@@ -57,7 +57,8 @@ record WatchOptions(
         boolean bookmarks = request.flag("allowWatchBookmarks");
         return new WatchOptions(
                 ListSelector.of(request, type),
-                startAfter, !revision.equals(Optional.of(Revision.ZERO)),
+                startAfter,
+                !revision.equals(Optional.of(Revision.ZERO)),
                 bookmarks,
                 sendInitialEvents && bookmarks,
                 request.parameter("timeoutSeconds")

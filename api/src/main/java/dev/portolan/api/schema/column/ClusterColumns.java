@@ -1,8 +1,5 @@
 package dev.portolan.api.schema.column;
 
-import java.util.HashMap;
-import java.util.Map;
-
 import static dev.portolan.api.schema.column.TableCells.join;
 import static dev.portolan.api.schema.column.TableCells.orNone;
 
@@ -11,8 +8,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.model.resource.Document;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -20,21 +19,6 @@ import java.util.TreeMap;
  */
 final class ClusterColumns {
     private ClusterColumns() {}
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
 
     static JsonNode lastSeen(Document event) {
         JsonNode series = event.at("series", "lastObservedTime");
@@ -57,7 +41,6 @@ final class ClusterColumns {
     static long count(Document event) {
         return event.at("series", "count").asLong(event.at("count").asLong(1));
     }
-
 
     static String source(Document event) {
         String component = event.text("source", "component");
@@ -102,33 +85,38 @@ final class ClusterColumns {
     }
 
     static String owners(Document object) {
-return orNone(join(object.at("metadata", "ownerReferences"), ClusterColumns::objectReference));
-}
+        return orNone(
+                join(object.at("metadata", "ownerReferences"), ClusterColumns::objectReference));
+    }
 
-/** Formats a reference as kubectl accepts it, such as {@code deployment/web}. */
-static String objectReference(JsonNode reference) {
-return reference.path("kind").asText("").toLowerCase(Locale.ROOT) + "/" + reference.path("name").asText("");
-}
+    /** Formats a reference as kubectl accepts it, such as {@code deployment/web}. */
+    static String objectReference(JsonNode reference) {
+        return reference.path("kind").asText("").toLowerCase(Locale.ROOT)
+                + "/"
+                + reference.path("name").asText("");
+    }
 
-static String targets(Document autoscaler) {
-Map<String, String> utilization = new HashMap<>();
-for (JsonNode metric : autoscaler.at("status", "currentMetrics")) {
-JsonNode percent = metric.at("/resource/current/averageUtilization");
-if (percent.isNumber()) {
-utilization.putIfAbsent(metric.at("/resource/name").asText(), percent.asText() + "%");
-}
-}
-return orNone(join(autoscaler.at("spec", "metrics"), metric -> target(metric, utilization)));
-}
+    static String targets(Document autoscaler) {
+        Map<String, String> utilization = new HashMap<>();
+        for (JsonNode metric : autoscaler.at("status", "currentMetrics")) {
+            JsonNode percent = metric.at("/resource/current/averageUtilization");
+            if (percent.isNumber()) {
+                utilization.putIfAbsent(
+                        metric.at("/resource/name").asText(), percent.asText() + "%");
+            }
+        }
+        return orNone(
+                join(autoscaler.at("spec", "metrics"), metric -> target(metric, utilization)));
+    }
 
-private static String target(JsonNode metric, Map<String, String> utilization) {
-JsonNode target = metric.at("/resource/target");
-String name = metric.at("/resource/name").asText(metric.path("type").asText());
-if (target.has("averageUtilization")) {
-String current = utilization.getOrDefault(name, TableCells.UNKNOWN);
-return name + ": " + current + "/" + target.path("averageUtilization").asText() + "%";
-}
-String value = target.path("averageValue").asText(target.path("value").asText("<unset>"));
-return name + ": <unknown>/" + value;
-}
+    private static String target(JsonNode metric, Map<String, String> utilization) {
+        JsonNode target = metric.at("/resource/target");
+        String name = metric.at("/resource/name").asText(metric.path("type").asText());
+        if (target.has("averageUtilization")) {
+            String current = utilization.getOrDefault(name, TableCells.UNKNOWN);
+            return name + ": " + current + "/" + target.path("averageUtilization").asText() + "%";
+        }
+        String value = target.path("averageValue").asText(target.path("value").asText("<unset>"));
+        return name + ": <unknown>/" + value;
+    }
 }

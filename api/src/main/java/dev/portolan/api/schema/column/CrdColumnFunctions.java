@@ -27,7 +27,9 @@ public final class CrdColumnFunctions {
                     text("policyReplicas", CrdColumnFunctions::replicaRule),
                     text("quotaUsed", o -> TableCells.orNone(ClusterColumns.quotaUsage(o, false))),
                     text("quotaClusters", CrdColumnFunctions::quotaClusters),
-                    text("placementWorkload", o -> ClusterColumns.objectReference(o.at("spec", "workload"))),
+                    text(
+                            "placementWorkload",
+                            o -> ClusterColumns.objectReference(o.at("spec", "workload"))),
                     text("placementClusters", CrdColumnFunctions::placementClusters),
                     text("placementReady", CrdColumnFunctions::placementReady),
                     text("serviceReady", CrdColumnFunctions::readyEndpoints),
@@ -99,7 +101,6 @@ public final class CrdColumnFunctions {
                 ? "Duplicate"
                 : "Divide/" + rule.path("division").asText("Capacity");
     }
-
 
     /**
      * Formats replicas per cluster, such as {@code aws-frankfurt=2,gcp-london=1}, or only the

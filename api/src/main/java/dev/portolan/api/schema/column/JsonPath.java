@@ -88,21 +88,23 @@ public final class JsonPath {
 
     /** Returns all non-null matches in document order. */
     public List<JsonNode> all(JsonNode root) {
-        return select(root).stream().filter(node -> !node.isMissingNode() && !node.isNull()).toList();
-}
+        return select(root).stream()
+                .filter(node -> !node.isMissingNode() && !node.isNull())
+                .toList();
+    }
 
-/** Like {@link #all}, but keeps nulls, and a missing node for each absent field. */
-List<JsonNode> select(JsonNode root) {
-List<JsonNode> nodes = List.of(root);
+    /** Like {@link #all}, but keeps nulls, and a missing node for each absent field. */
+    List<JsonNode> select(JsonNode root) {
+        List<JsonNode> nodes = List.of(root);
         for (Step step : steps) {
             List<JsonNode> next = new ArrayList<>();
             nodes.forEach(node -> applyStep(step, node, next));
             nodes = next;
         }
         return nodes;
-}
+    }
 
-private static void applyStep(Step step, JsonNode node, List<JsonNode> matches) {
+    private static void applyStep(Step step, JsonNode node, List<JsonNode> matches) {
         switch (step) {
             case Step.Name(String name) -> matches.add(node.path(name));
             case Step.Index(int index) ->

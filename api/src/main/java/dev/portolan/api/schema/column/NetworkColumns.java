@@ -7,17 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.resource.Document;
 
-import java.util.List;
-
 /** The computed table cells of Services, Endpoints and Ingresses. */
 final class NetworkColumns {
     private NetworkColumns() {}
-
-
-
-
-
-
 
     static String externalIp(Document service) {
         String external = join(service.at("spec", "externalIPs"), JsonNode::asText);
@@ -67,6 +59,4 @@ final class NetworkColumns {
         }
         return orNone(joined.toString());
     }
-
-
 }

@@ -16,8 +16,6 @@ final class PodColumns {
 
     private PodColumns() {}
 
-
-
     static String ready(Document pod) {
         int ready = 0;
         for (JsonNode container : pod.at("status", "containerStatuses")) {
@@ -100,6 +98,4 @@ final class PodColumns {
                                 .sorted()
                                 .toList()));
     }
-
-
 }

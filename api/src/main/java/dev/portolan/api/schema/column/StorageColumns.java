@@ -3,11 +3,8 @@ package dev.portolan.api.schema.column;
 import static dev.portolan.api.schema.column.TableCells.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 
 import dev.portolan.model.resource.Document;
-
-import java.util.List;
 
 /** The computed table cells of PersistentVolumes, PersistentVolumeClaims and StorageClasses. */
 final class StorageColumns {
@@ -15,9 +12,6 @@ final class StorageColumns {
             "storageclass.kubernetes.io/is-default-class";
 
     private StorageColumns() {}
-
-
-
 
     static String phase(Document object) {
         return object.has("metadata", "deletionTimestamp")
@@ -50,5 +44,4 @@ final class StorageColumns {
         boolean isDefault = "true".equals(object.annotations().get(DEFAULT_CLASS_ANNOTATION));
         return isDefault ? object.name() + " (default)" : object.name();
     }
-
 }

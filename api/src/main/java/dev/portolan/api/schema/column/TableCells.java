@@ -1,11 +1,6 @@
 package dev.portolan.api.schema.column;
 
-import org.xbill.DNS.Name;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.IntNode;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
 import dev.portolan.model.resource.Document;
@@ -17,12 +12,10 @@ import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The Name and Age columns, and formatters that print ages, lists and selectors as kubectl
- * does.
+ * The Name and Age columns, and formatters that print ages, lists and selectors as kubectl does.
  */
 public final class TableCells {
     public static final PrinterColumn NAME =
@@ -102,11 +95,6 @@ public final class TableCells {
         return small == 0 ? large + unit : large + unit + small + smallUnit;
     }
 
-
-
-
-
-
     /** Returns the text, or {@code <none>} if it is empty. */
     static String orNone(String text) {
         return text.isEmpty() ? NONE : text;
@@ -166,5 +154,4 @@ public final class TableCells {
         }
         return "";
     }
-
 }

@@ -1,8 +1,5 @@
 package dev.portolan.api.schema.column;
 
-import static dev.portolan.api.schema.column.TableCells.formatSelector;
-import static dev.portolan.api.schema.column.TableCells.join;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
@@ -12,31 +9,18 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.List;
 import java.util.Optional;
 
 /** The computed table cells of Deployments, StatefulSets, Jobs and the other workload kinds. */
 final class WorkloadColumns {
     private WorkloadColumns() {}
 
-
-
-
-
-
-
-
-
-
-
     private static long statusCount(Document object, String field) {
         return object.at("status", field).asLong();
     }
 
     static String readyReplicas(Document object) {
-        return statusCount(object, "readyReplicas")
-                + "/"
-                + object.at("spec", "replicas").asLong(1);
+        return statusCount(object, "readyReplicas") + "/" + object.at("spec", "replicas").asLong(1);
     }
 
     static String completions(Document job) {
