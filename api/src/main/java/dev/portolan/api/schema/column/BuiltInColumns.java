@@ -12,9 +12,9 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * The reader of the printer columns in {@code built-in-kinds.yaml}. A column has the fields of a CRD's
- * {@code additionalPrinterColumns}. Its type defaults to {@code string}, and the matches of its
- * {@code jsonPath} are joined with commas. These further fields are optional:
+ * The reader of the printer columns in {@code built-in-kinds.yaml}. A column has the fields of a
+ * CRD's {@code additionalPrinterColumns}. Its type defaults to {@code string}, and the matches of
+ * its {@code jsonPath} are joined with commas. These further fields are optional:
  *
  * <ul>
  *   <li>{@code ifAbsent}: the value of a missing field
