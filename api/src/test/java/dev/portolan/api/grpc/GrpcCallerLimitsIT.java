@@ -14,7 +14,7 @@ import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
-import dev.portolan.control.InMemoryStore;
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.fixture.FakeControlCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
