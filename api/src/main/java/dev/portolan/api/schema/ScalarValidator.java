@@ -133,6 +133,7 @@ final class ScalarValidator {
     }
 
     /** Matches as Go does. In Java, {@code $} also matches before a final line break. */
+    @SuppressWarnings("JdkObsolete") // Only requireEnd() tells whether the match used an anchor.
     private static boolean matches(Pattern pattern, String text) {
         Matcher matcher = pattern.matcher(text);
         return matcher.find() && (matcher.end() == text.length() || !matcher.requireEnd());
