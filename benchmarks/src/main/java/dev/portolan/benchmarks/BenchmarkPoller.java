@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks;
 
+import java.util.function.BooleanSupplier;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,7 +21,12 @@ public final class BenchmarkPoller {
         return until(timeout, DEFAULT_INTERVAL, description, probe);
     }
 
-    /** Polls at the given interval, for probes that are expensive. */
+    /** Polls until the condition holds. */
+public static void untilTrue(Duration timeout, Duration interval, String description, BooleanSupplier condition) {
+var _ = until(timeout, interval, description, () -> Optional.of(condition.getAsBoolean()).filter(holds -> holds));
+}
+
+/** Polls at the given interval, for probes that are expensive. */
     public static <T> T until(
             Duration timeout, Duration interval, String description, Supplier<Optional<T>> probe) {
         long deadline = System.nanoTime() + timeout.toNanos();

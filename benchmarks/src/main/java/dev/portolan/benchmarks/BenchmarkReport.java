@@ -1,5 +1,9 @@
 package dev.portolan.benchmarks;
 
+import java.math.BigDecimal;
+
+import java.math.MathContext;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -24,30 +28,12 @@ public record BenchmarkReport(
         return rows.stream().anyMatch(row -> !row.meetsGoal());
     }
 
-    /**
-     * Formats one line per row: label, measured value, goal, peer's result, and {@code ok} or
-     * {@code short}.
-     */
-    public String toText() {
-        int width = rows.stream().mapToInt(row -> row.label().length()).max().orElse(0);
-        StringBuilder text = new StringBuilder();
-        for (ResultRow row : rows) {
-            text.append(row.label())
-                    .append(" ".repeat(width - row.label().length()))
-                    .append("  ")
-                    .append(
-                            String.format(
-                                    Locale.ROOT,
-                                    "%12s  goal %-14s  peer %-16s  %s%n",
-                                    formatNumber(row.measured()) + " " + row.unit(),
-                                    formatGoal(row),
-                                    row.peer().orElse("-"),
-                                    row.meetsGoal() ? "ok" : "short"));
-        }
-        return text.toString();
-    }
+    /** Formats a row as one line: verdict, measured value, goal, label, and the peer's result. */
+public static String formatLine(ResultRow row) {
+return "%-5s %18s  goal %-18s  %s%s".formatted(row.meetsGoal() ? "ok" : "short", formatNumber(row.measured()) + " " + row.unit(), formatGoal(row), row.label(), row.peer().map(peer -> " [" + peer + "]").orElse(""));
+}
 
-    public String toJson() {
+public String toJson() {
         ObjectNode root = Json.mapper().createObjectNode();
         root.put("area", area).put("at", startedAt.toString()).put("quick", quick);
         root.set("machine", Json.tree(machine));
@@ -74,8 +60,5 @@ public record BenchmarkReport(
     }
 
     private static String formatNumber(double value) {
-        return value >= 100
-                ? String.format(Locale.ROOT, "%,.0f", value)
-                : String.format(Locale.ROOT, "%.3g", value).replaceAll("\\.?0+$", "");
-    }
+        return value >= 100 || !Double.isFinite(value) ? String.format(Locale.ROOT, "%,.0f", value) : new BigDecimal(value, new MathContext(3)).stripTrailingZeros().toPlainString(); }
 }

@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks;
 
+import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -10,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A child process whose output goes to a file. It is killed on close or when this JVM shuts down.
+ * A child process whose output goes to a file. It is killed with its descendants on close or when this JVM shuts down.
  * If this JVM is itself killed, the child sees end-of-file on its standard input.
  */
 public final class ChildProcess implements AutoCloseable {
@@ -32,7 +35,7 @@ public final class ChildProcess implements AutoCloseable {
         this.name = name;
         this.process = process;
         this.output = output;
-        this.shutdownHook = new Thread(process::destroyForcibly, "end-" + name);
+        this.shutdownHook = new Thread(() -> killTree(process), "end-" + name);
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
@@ -78,19 +81,43 @@ public final class ChildProcess implements AutoCloseable {
     /**
      * Checks that the process is running.
      *
-     * @throws IllegalStateException if it has exited; the message names its output file
+     * @throws IllegalStateException if it has exited; the message includes its output
      */
     public void requireAlive() {
         if (!process.isAlive()) {
             throw new IllegalStateException(
-                    name + " exited with code " + process.exitValue() + "; see " + output);
-        }
-    }
+                    name + " exited with code " + process.exitValue() + ":\n" + readOutput()); } }
 
-    @Override
-    public void close() {
-        process.destroyForcibly();
-        try {
+/** Waits until the process exits with 0, and returns its output. */
+String awaitOutput(Duration timeout) throws IOException {
+try {
+if (!process.waitFor(timeout) || process.exitValue() != 0) {
+throw new IOException(name + (process.isAlive() ? " timed out:\n" : " failed:\n") + readOutput());
+}
+return readOutput();
+} catch (InterruptedException e) {
+Thread.currentThread().interrupt();
+throw new IOException("interrupted while waiting for " + name, e);
+}
+}
+
+private String readOutput() {
+try { return new String(Files.readAllBytes(output), StandardCharsets.UTF_8); }
+catch (IOException e) { throw new UncheckedIOException(e); }
+}
+
+private static void killTree(Process process) {
+if (process.isAlive()) {
+List<ProcessHandle> descendants = process.descendants().toList();
+process.destroyForcibly();
+descendants.forEach(ProcessHandle::destroyForcibly);
+}
+}
+
+@Override
+public void close() {
+killTree(process);
+try {
             if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(
                         name + " did not exit after SIGKILL: pid " + process.pid());

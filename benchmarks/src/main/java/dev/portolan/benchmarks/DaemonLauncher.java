@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks;
 
+import java.util.ArrayList;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +51,15 @@ public record DaemonLauncher(Path directory, String node) {
                 directory);
     }
 
-    /** Returns the file that the node writes once its API serves. */
+    /** Runs {@code deploy/class-archive}, so that later processes start as fast as installed ones. */
+public static void createClassArchive(String... options) throws IOException {
+List<String> command = new ArrayList<>(List.of(options));
+command.addFirst("deploy/class-archive");
+command.add("daemon/target/portolan.jar");
+var _ = ToolOutput.of(command);
+}
+
+/** Returns the file that the node writes once its API serves. */
     public Path kubeconfig() {
         return directory.resolve(node, "admin.kubeconfig");
     }

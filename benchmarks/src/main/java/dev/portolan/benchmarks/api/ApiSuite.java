@@ -1,5 +1,11 @@
 package dev.portolan.benchmarks.api;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.stream.Stream;
+import dev.portolan.benchmarks.H2load;
+import java.util.stream.IntStream;
+import java.util.function.Consumer;
+
 import dev.portolan.api.ApiServer;
 import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.schema.KindRegistry;
@@ -34,9 +40,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The suite {@code portolan bench api}. It measures gets, lists and watches with the JDK's HTTP
- * client, over loopback HTTPS and an in-memory store.
- */
+ * The suite {@code portolan bench api}. It measures gets with h2load, lists with wrk, and watches with the JDK's HTTP client, over loopback HTTPS and an in-memory store.
+*/
 public final class ApiSuite implements BenchmarkSuite {
     private static final String TOKEN = "the-token-of-the-benchmark";
     private static final int OBJECTS = 1_000;
@@ -58,8 +63,10 @@ public final class ApiSuite implements BenchmarkSuite {
         return "api";
     }
 
-    @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
+    @Override public List<BenchmarkTool> requiredTools() { return List.of(BenchmarkTool.H2LOAD, BenchmarkTool.WRK); }
+
+@Override
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         InstantSource clock = InstantSource.system();
         CertificateAuthority authority = CertificateAuthority.inMemory("bench", clock);
         ApiServerOptions options =
@@ -85,69 +92,30 @@ public final class ApiSuite implements BenchmarkSuite {
                                 .connectTimeout(TIMEOUT)
                                 .build()) {
             String collectionUrl = server.url() + "/api/v1/namespaces/bench/configmaps";
-            List<ResultRow> rows = new ArrayList<>();
-            rows.add(measureGets(client, collectionUrl, quick));
-            rows.add(measureLists("list of 1,000 objects", client, request(collectionUrl), quick));
-            rows.add(
-                    measureLists(
-                            "table of 1,000 objects, as kubectl get asks for it",
-                            client,
-                            request(collectionUrl).header("Accept", ACCEPT_TABLE),
-                            quick));
-            String watchUrl = server.url() + "/api/v1/namespaces/watched/configmaps?watch=true";
-            rows.addAll(measureWatches(store, client, request(watchUrl).build(), quick));
-            return List.copyOf(rows);
+            rows.accept(measureGets(collectionUrl, quick));
+rows.accept(measureLists("list of 1,000 objects", collectionUrl, "application/json", quick));
+rows.accept(measureLists("table of 1,000 objects, as kubectl get asks for it", collectionUrl, ACCEPT_TABLE, quick));
+String watchUrl = server.url() + "/api/v1/namespaces/watched/configmaps?watch=true";
+            measureWatches(store, client, request(watchUrl).build(), quick).forEach(rows);
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
         }
     }
 
-    /**
-     * Measures GET throughput. A quick run keeps the full warm-up, because JIT compilation takes
-     * several seconds.
-     */
-    private static ResultRow measureGets(HttpClient client, String collectionUrl, boolean quick)
-            throws Exception {
-        double measured =
-                LoadGenerator.measureThroughput(
-                        CALLERS,
-                        Duration.ofSeconds(10),
-                        Duration.ofSeconds(quick ? 3 : 20),
-                        (worker, number) ->
-                                get(
-                                        client,
-                                        request(
-                                                        collectionUrl
-                                                                + "/c"
-                                                                + (worker * 61L + number) % OBJECTS)
-                                                .build()));
-        return ResultRow.of(
-                "GET of one object, " + CALLERS + " callers, HTTP/2 over TLS",
-                measured,
-                "answers/s",
-                new ResultRow.Goal.AtLeast(GOAL_GETS_PER_SECOND));
-    }
+    private static ResultRow measureGets(String collectionUrl, boolean quick) throws IOException {
+Stream<String> options = Stream.of("--max-concurrent-streams=" + CALLERS, "--warm-up-time=" + (quick ? 5 : 10), "--duration=" + (quick ? 3 : 20), "--header=authorization: Bearer " + TOKEN);
+Stream<String> urls = IntStream.range(0, OBJECTS).mapToObj(i -> collectionUrl + "/c" + i);
+return ResultRow.of("GET of one object, " + CALLERS + " callers, HTTP/2 over TLS",
+H2load.run(Stream.concat(options, urls).toArray(String[]::new)).perSecond(), "answers/s", new ResultRow.Goal.AtLeast(GOAL_GETS_PER_SECOND));
+}
 
-    private static ResultRow measureLists(
-            String label, HttpClient client, HttpRequest.Builder builder, boolean quick)
-            throws Exception {
-        HttpRequest request = builder.build();
-        List<Long> nanos = new ArrayList<>();
-        long end = System.nanoTime() + Duration.ofSeconds(quick ? 3 : 15).toNanos();
-        while (System.nanoTime() < end) {
-            long start = System.nanoTime();
-            get(client, request);
-            nanos.add(System.nanoTime() - start);
-        }
-        List<Long> warm = nanos.subList(nanos.size() / 2, nanos.size()).stream().sorted().toList();
-        return ResultRow.of(
-                label + ", one caller, p50",
-                percentileMillis(warm, 50),
-                "ms",
-                new ResultRow.Goal.AtMost(GOAL_LIST_MILLIS));
-    }
+private static ResultRow measureLists(String label, String url, String accept, boolean quick) throws IOException {
+int seconds = quick ? 2 : 8;
+var _ = Wrk.medianMillis(url, TOKEN, accept, seconds); // Warm-up.
+return ResultRow.of(label + ", one caller, p50", Wrk.medianMillis(url, TOKEN, accept, seconds), "ms", new ResultRow.Goal.AtMost(GOAL_LIST_MILLIS));
+}
 
-    private static List<ResultRow> measureWatches(
+private static List<ResultRow> measureWatches(
             InMemoryStore store, HttpClient client, HttpRequest watch, boolean quick)
             throws Exception {
         List<Long> nanos =
@@ -174,20 +142,6 @@ public final class ApiSuite implements BenchmarkSuite {
         return HttpRequest.newBuilder(URI.create(url))
                 .header("Authorization", "Bearer " + TOKEN)
                 .timeout(TIMEOUT);
-    }
-
-    private static void get(HttpClient client, HttpRequest request)
-            throws IOException, InterruptedException {
-        HttpResponse<byte[]> response =
-                client.send(request, HttpResponse.BodyHandlers.ofByteArray());
-        if (response.statusCode() != 200) {
-            throw new IOException(
-                    request.uri()
-                            + " returned "
-                            + response.statusCode()
-                            + ": "
-                            + new String(response.body(), StandardCharsets.UTF_8));
-        }
     }
 
     private static InMemoryStore populatedStore() {

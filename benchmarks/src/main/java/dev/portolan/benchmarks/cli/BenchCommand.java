@@ -1,5 +1,10 @@
 package dev.portolan.benchmarks.cli;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import dev.portolan.benchmarks.ResultRow;
+import java.util.Optional;
+import java.util.ArrayList;
+
 import dev.portolan.benchmarks.BenchmarkReport;
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.MachineInspector;
@@ -67,7 +72,10 @@ public final class BenchCommand implements Callable<Integer> {
     private BenchCommand() {}
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new BenchCommand()).execute(arguments));
+        // Servers that run in this process log to a file, so that the terminal shows only results.
+System.getProperties().putIfAbsent("portolan.log.to", "FILE");
+System.getProperties().putIfAbsent("portolan.log.file", "benchmarks/target/bench.log");
+System.exit(new CommandLine(new BenchCommand()).execute(arguments));
     }
 
     @Override
@@ -86,12 +94,18 @@ public final class BenchCommand implements Callable<Integer> {
                                                 + SUITES.stream()
                                                         .map(BenchmarkSuite::name)
                                                         .collect(Collectors.joining(", "))));
-        Instant startedAt = Instant.now();
-        BenchmarkReport report =
-                new BenchmarkReport(
-                        area, startedAt, MachineInspector.describe(), quick, suite.run(quick));
-        out.print(report.toText());
-        if (!quick) {
+        Optional<String> missing = BenchmarkTool.describeMissing(suite.requiredTools());
+if (missing.isPresent()) {
+spec.commandLine().getErr().println("bench " + area + ": " + missing.get());
+return CommandLine.ExitCode.USAGE;
+}
+if (quick) { out.println("Quick run: warm-ups are short, so rows can miss goals that a full run meets."); }
+Instant startedAt = Instant.now();
+BenchmarkReport.Machine machine = MachineInspector.describe();
+List<ResultRow> rows = new ArrayList<>();
+suite.run(quick, row -> { rows.add(row); out.println(BenchmarkReport.formatLine(row)); });
+var report = new BenchmarkReport(area, startedAt, machine, quick, rows);
+if (!quick) {
             out.println("saved to " + save(report));
         }
         out.flush();
@@ -104,7 +118,7 @@ public final class BenchCommand implements Callable<Integer> {
                 resultsDirectory.resolve(
                         report.area()
                                 + "-"
-                                + report.startedAt().toString().replaceAll("[:.].*|-", "")
+                                + report.startedAt().toString().replaceAll("[.Z].*|[-:]", "")
                                 + ".json");
         return Files.writeString(file, report.toJson());
     }

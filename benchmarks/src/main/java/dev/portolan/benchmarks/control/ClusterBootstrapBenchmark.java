@@ -29,9 +29,8 @@ import java.util.stream.IntStream;
 final class ClusterBootstrapBenchmark {
     private static final int NODES = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Path JAR = Path.of("daemon", "target", "portolan.jar");
-
-    /** The time for the first two daemons to finish starting before the third is launched. */
+    
+/** The time for the first two daemons to finish starting before the third is launched. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
     private final Path directory;
@@ -59,15 +58,6 @@ final class ClusterBootstrapBenchmark {
                 CertificateAuthority.loadOrCreate(
                         directory.resolve("pki"), "portolan", InstantSource.system());
         return new ClusterBootstrapBenchmark(directory).bootstrap();
-    }
-
-    /** Creates the class archive that speeds up JVM startup. */
-    static void createClassArchive() throws IOException, InterruptedException {
-        Process archiver =
-                new ProcessBuilder("deploy/class-archive", JAR.toString()).inheritIO().start();
-        if (archiver.waitFor() != 0) {
-            throw new IllegalStateException("deploy/class-archive failed");
-        }
     }
 
     private double bootstrap() throws IOException, InterruptedException {

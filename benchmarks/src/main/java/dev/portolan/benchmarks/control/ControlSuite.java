@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks.control;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -17,24 +20,24 @@ public final class ControlSuite implements BenchmarkSuite {
         return "control";
     }
 
-    @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
-        List<ResultRow> rows = new ArrayList<>();
+    @Override public List<BenchmarkTool> requiredTools() { return List.of(BenchmarkTool.ETCD, BenchmarkTool.H2LOAD); }
+
+@Override
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         try (ScratchDirectory directory = ScratchDirectory.create("portolan-bench-control")) {
-            rows.addAll(EtcdComparison.measure(directory.path(), quick));
+            EtcdComparison.measure(directory.path(), quick, rows);
         }
         try (ScratchDirectory directory = ScratchDirectory.create("portolan-bench-control")) {
-            rows.add(FsyncComparison.measure(directory.path(), quick));
+            rows.accept(FsyncComparison.measure(directory.path(), quick));
         }
         try (ScratchDirectory directory = ScratchDirectory.create("portolan-bench-control")) {
-            rows.addAll(StoreWatchLatency.measure(directory.path(), quick));
+            StoreWatchLatency.measure(directory.path(), quick).forEach(rows);
         }
         try (ScratchDirectory directory = ScratchDirectory.create("portolan-bench-control")) {
-            rows.addAll(LargeStateBenchmark.measure(directory.path(), quick));
+            LargeStateBenchmark.measure(directory.path(), quick).forEach(rows);
         }
         try (ScratchDirectory directory = ScratchDirectory.create("portolan-bench-control")) {
-            rows.add(SnapshotPauseBenchmark.measure(directory.path(), quick));
+            rows.accept(SnapshotPauseBenchmark.measure(directory.path(), quick));
         }
-        return rows;
     }
 }

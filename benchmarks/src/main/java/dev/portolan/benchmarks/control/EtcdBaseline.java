@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.control;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
@@ -20,35 +22,29 @@ import java.util.stream.IntStream;
 /** A local etcd cluster with default settings, as the baseline for the store benchmarks. */
 final class EtcdBaseline implements KeyValueCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Path EXECUTABLE = Path.of("/usr/bin/etcd");
-
-    private final List<ChildProcess> processes = new ArrayList<>();
+    
+private final List<ChildProcess> processes = new ArrayList<>();
     private final List<Integer> clientPorts;
 
     private EtcdBaseline(List<Integer> clientPorts) {
         this.clientPorts = clientPorts;
     }
 
-    /** Returns true if etcd is installed (Debian package {@code etcd-server}). */
-    static boolean isInstalled() {
-        return Files.isExecutable(EXECUTABLE);
-    }
-
     static EtcdBaseline start(int nodes, Path directory) throws IOException {
-        List<Integer> peerPorts = BenchmarkPorts.findFree(nodes);
-        EtcdBaseline etcd = new EtcdBaseline(BenchmarkPorts.findFree(nodes));
+        List<Integer> ports = BenchmarkPorts.findFree(2 * nodes);
+        EtcdBaseline etcd = new EtcdBaseline(ports.subList(nodes, 2 * nodes));
         String cluster =
                 IntStream.range(0, nodes)
-                        .mapToObj(i -> "e" + i + "=http://127.0.0.1:" + peerPorts.get(i))
+                        .mapToObj(i -> "e" + i + "=http://127.0.0.1:" + ports.get(i))
                         .collect(Collectors.joining(","));
         for (int i = 0; i < nodes; i++) {
             String client = "http://127.0.0.1:" + etcd.clientPorts.get(i);
-            String peer = "http://127.0.0.1:" + peerPorts.get(i);
+            String peer = "http://127.0.0.1:" + ports.get(i);
             etcd.processes.add(
                     ChildProcess.start(
                             "etcd-" + i,
                             List.of(
-                                    EXECUTABLE.toString(),
+                                    BenchmarkTool.ETCD.executable(),
                                     "--name=e" + i,
                                     "--data-dir=" + directory.resolve("etcd-" + i),
                                     "--listen-client-urls=" + client,

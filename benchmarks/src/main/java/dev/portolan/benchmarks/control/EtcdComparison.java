@@ -1,5 +1,10 @@
 package dev.portolan.benchmarks.control;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
+import com.google.common.math.Quantiles;
+
 import com.google.protobuf.ByteString;
 
 import dev.portolan.benchmarks.LoadGenerator;
@@ -48,9 +53,9 @@ final class EtcdComparison {
     private final int rounds;
 
     private EtcdComparison(boolean quick) {
-        this.jitWarmUp = Duration.ofSeconds(quick ? 20 : 60);
-        this.duration = Duration.ofSeconds(quick ? 2 : 3);
-        this.rounds = quick ? 3 : 9;
+        this.jitWarmUp = Duration.ofSeconds(quick ? 3 : 60);
+        this.duration = Duration.ofMillis(quick ? 500 : 3_000);
+        this.rounds = quick ? 1 : 9;
     }
 
     /** A running store and its clients. */
@@ -65,7 +70,7 @@ final class EtcdComparison {
         }
 
         double saturate(Scenario scenario, Duration duration)
-                throws IOException, InterruptedException {
+                throws IOException {
             return scenario.isRead()
                     ? h2load.measureReads(scenario.clients(), duration)
                     : h2load.measureWrites(scenario.clients(), duration);
@@ -102,29 +107,23 @@ final class EtcdComparison {
         }
     }
 
-    static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
-        if (!EtcdBaseline.isInstalled() || !H2loadClient.isInstalled()) {
-            throw new IllegalStateException(
-                    "this benchmark needs etcd and h2load: apt-get install etcd-server"
-                            + " nghttp2-client");
-        }
+    static void measure(Path directory, boolean quick, Consumer<ResultRow> rows) throws Exception {
         Files.createDirectories(directory);
         try (StoreUnderTest portolan =
                         StoreUnderTest.of(
                                 PortolanKeyValueCluster.start(NODES, "1g", directory), directory);
                 StoreUnderTest etcd =
                         StoreUnderTest.of(EtcdBaseline.start(NODES, directory), directory)) {
-            return new EtcdComparison(quick).measureAll(portolan, etcd);
+            new EtcdComparison(quick).measureAll(portolan, etcd, rows);
         }
     }
 
-    private List<ResultRow> measureAll(StoreUnderTest portolan, StoreUnderTest etcd)
+    private void measureAll(StoreUnderTest portolan, StoreUnderTest etcd, Consumer<ResultRow> rows)
             throws Exception {
         for (Scenario scenario : SCENARIOS.reversed()) {
             portolan.saturate(
                     scenario, jitWarmUp.dividedBy(scenario.clients() == MAX_CLIENTS ? 1 : 4));
         }
-        List<ResultRow> rows = new ArrayList<>();
         for (Scenario scenario : SCENARIOS) {
             List<Double> portolanResults = new ArrayList<>();
             List<Double> etcdResults = new ArrayList<>();
@@ -134,7 +133,7 @@ final class EtcdComparison {
                 portolanResults.add(portolan.saturate(scenario, duration));
                 ratios.add(portolanResults.getLast() / etcdResults.getLast());
             }
-            rows.add(
+            rows.accept(
                     new ResultRow(
                             "%s, %d client%s, 3 nodes, 256 bytes, as a multiple of etcd"
                                     .formatted(
@@ -151,8 +150,7 @@ final class EtcdComparison {
                                             median(etcdResults),
                                             median(portolanResults)))));
         }
-        rows.add(measureTailLatency(portolan, etcd));
-        return rows;
+        rows.accept(measureTailLatency(portolan, etcd));
     }
 
     /**
@@ -201,10 +199,5 @@ final class EtcdComparison {
     }
 
     private static double median(List<Double> values) {
-        List<Double> sorted = values.stream().sorted().toList();
-        int middle = sorted.size() / 2;
-        return sorted.size() % 2 == 1
-                ? sorted.get(middle)
-                : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
-    }
+        return Quantiles.median().compute(values);}
 }

@@ -35,8 +35,8 @@ final class FsyncComparison {
     private FsyncComparison() {}
 
     static ResultRow measure(Path directory, boolean quick) throws Exception {
-        Duration warmUp = Duration.ofSeconds(quick ? 2 : 10);
-        Duration duration = Duration.ofSeconds(quick ? 2 : 10);
+        Duration warmUp = Duration.ofSeconds(quick ? 1 : 10);
+        Duration duration = Duration.ofSeconds(quick ? 1 : 10);
         try (LocalControlCluster cluster =
                 LocalControlCluster.start(
                         1,

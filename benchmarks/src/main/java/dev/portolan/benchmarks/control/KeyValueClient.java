@@ -62,22 +62,6 @@ final class KeyValueClient implements AutoCloseable {
     }
 
     /**
-     * Performs a linearizable read.
-     *
-     * @throws IllegalStateException if the key does not exist
-     */
-    void get(int caller, String key) {
-        RangeResponse response =
-                call(
-                        caller,
-                        KeyValueMethods.RANGE,
-                        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
-        if (response.getCount() != 1) {
-            throw new IllegalStateException("key not found: " + key);
-        }
-    }
-
-    /**
      * Returns the status of a Portolan node, or empty if the node is not reachable yet.
      *
      * @param collectGarbage true to run a garbage collection before the heap is measured

@@ -21,7 +21,7 @@ final class LargeStateBenchmark {
     private LargeStateBenchmark() {}
 
     static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
-        int count = quick ? 10_000 : 100_000;
+        int count = quick ? 5_000 : 100_000;
         try (PortolanKeyValueCluster node = PortolanKeyValueCluster.start(1, "2g", directory)) {
             double megabytes = (double) count * VALUE_BYTES / 1e6;
             double emptyHeap = heapMegabytes(node);

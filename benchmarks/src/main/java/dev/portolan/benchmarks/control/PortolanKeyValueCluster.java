@@ -59,12 +59,12 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     /** Chooses ports and creates the certificate authority, without starting any node. */
     static PortolanKeyValueCluster prepare(int nodes, String maxHeap, Path directory)
             throws IOException {
-        List<Integer> ports = BenchmarkPorts.findFree(nodes);
+        List<Integer> ports = BenchmarkPorts.findFree(2 * nodes);
         PortolanKeyValueCluster prepared =
                 new PortolanKeyValueCluster(
                         directory,
                         maxHeap,
-                        BenchmarkPorts.findFree(nodes),
+                        ports.subList(nodes, 2 * nodes),
                         IntStream.range(0, nodes)
                                 .mapToObj(i -> "node-" + i + "=127.0.0.1:" + ports.get(i))
                                 .toList());
@@ -94,10 +94,6 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     void restart() {
         close();
         start();
-    }
-
-    List<Integer> clientPorts() {
-        return clientPorts;
     }
 
     /** Kills one node with SIGKILL. */

@@ -22,20 +22,20 @@ import java.util.concurrent.TimeUnit;
 final class SnapshotPauseBenchmark {
     private static final ByteString VALUE = ByteString.copyFromUtf8("x".repeat(256));
     private static final double WRITES_PER_SECOND = 200;
-    private static final int ROUNDS = 3;
+    
 
     private SnapshotPauseBenchmark() {}
 
     static ResultRow measure(Path directory, boolean quick) throws Exception {
-        int count = quick ? 20_000 : 500_000;
-        Duration duration = Duration.ofSeconds(quick ? 4 : 15);
+        int rounds = quick ? 1 : 3; int count = quick ? 5_000 : 500_000;
+        Duration duration = Duration.ofSeconds(quick ? 2 : 15);
         try (PortolanKeyValueCluster node = PortolanKeyValueCluster.start(1, "6g", directory);
                 KeyValueClient client = KeyValueClient.connect(node.awaitLeaderPort(), 4)) {
             LargeStateBenchmark.fill(client, count);
             var _ = client.status(true).orElseThrow();
             List<Double> baselineMillis = new ArrayList<>();
             List<Double> snapshotMillis = new ArrayList<>();
-            for (int round = 0; round < ROUNDS; round++) {
+            for (int round = 0; round < rounds; round++) {
                 baselineMillis.add(maxWriteMillis(client, duration));
                 CompletableFuture<Void> snapshot =
                         CompletableFuture.runAsync(
@@ -49,14 +49,14 @@ final class SnapshotPauseBenchmark {
             return new ResultRow(
                     "longest write while a snapshot of %,d objects of 2 KB is taken"
                             .formatted(count),
-                    snapshotMillis.get(ROUNDS / 2),
+                    snapshotMillis.get(rounds / 2),
                     "ms",
                     new ResultRow.Goal.AtMost(50),
                     Optional.of(
                             String.format(
                                     Locale.ROOT,
                                     "%.3g ms without",
-                                    baselineMillis.get(ROUNDS / 2))));
+                                    baselineMillis.get(rounds / 2))));
         }
     }
 

@@ -86,8 +86,8 @@ final class StoreWatchLatency {
             for (int i = 0; i < WRITERS; i++) {
                 leader.store().write(Write.create(key(i), value(-1)));
             }
-            Duration warmUp = Duration.ofSeconds(quick ? 2 : 5);
-            Duration duration = Duration.ofSeconds(quick ? 3 : 20);
+            Duration warmUp = Duration.ofSeconds(quick ? 1 : 5);
+            Duration duration = Duration.ofSeconds(quick ? 2 : 20);
             long measureFrom = System.nanoTime() + warmUp.toNanos();
             try (var atLeader = watch(leader, leaderArrivals);
                     var atFollower = watch(follower, followerArrivals)) {
@@ -110,21 +110,9 @@ final class StoreWatchLatency {
                                 }
                             }
                         });
-                BenchmarkPoller.until(
-                        TIMEOUT,
-                        "the last events",
-                        () ->
-                                leaderArrivals
-                                                        .nanosByRevision
-                                                        .keySet()
-                                                        .containsAll(acknowledged.keySet())
-                                                && followerArrivals
-                                                        .nanosByRevision
-                                                        .keySet()
-                                                        .containsAll(acknowledged.keySet())
-                                        ? Optional.of(true)
-                                        : Optional.empty());
-            }
+                for (ArrivalRecorder arrivals : List.of(leaderArrivals, followerArrivals)) {
+BenchmarkPoller.untilTrue(TIMEOUT, Duration.ofMillis(50), "the last events", () -> arrivals.nanosByRevision.keySet().containsAll(acknowledged.keySet())); }
+}
             return List.of(
                     row("the same node", lags(acknowledged, leaderArrivals), 5),
                     row("a follower", lags(acknowledged, followerArrivals), 15));

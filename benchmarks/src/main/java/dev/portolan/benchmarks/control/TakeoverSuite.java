@@ -1,5 +1,9 @@
 package dev.portolan.benchmarks.control;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import dev.portolan.benchmarks.DaemonLauncher;
+import java.util.function.Consumer;
+
 import com.google.protobuf.ByteString;
 
 import dev.portolan.benchmarks.BenchmarkSuite;
@@ -28,17 +32,17 @@ public final class TakeoverSuite implements BenchmarkSuite {
     }
 
     @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         try (ScratchDirectory directory = ScratchDirectory.create("portolan-bench-takeover")) {
-            return measure(directory.path(), quick);
+            measure(directory.path(), quick, rows);
         }
     }
 
-    private static List<ResultRow> measure(Path directory, boolean quick)
+    private static void measure(Path directory, boolean quick, Consumer<ResultRow> rows)
             throws IOException, InterruptedException {
         int starts = quick ? 1 : 9;
-        int kills = quick ? 5 : 40;
-        ClusterBootstrapBenchmark.createClassArchive();
+        int kills = quick ? 2 : 40;
+        DaemonLauncher.createClassArchive();
         List<Double> startupSeconds = new ArrayList<>();
         for (int i = 0; i < starts; i++) {
             startupSeconds.add(
@@ -46,6 +50,7 @@ public final class TakeoverSuite implements BenchmarkSuite {
                             Files.createDirectory(directory.resolve("daemons-" + i))));
         }
         Collections.sort(startupSeconds);
+rows.accept(ResultRow.of("bootstrap of three daemons, from the start of the last to a write through its API, " + "median of %d (longest %.2f s)".formatted(starts, startupSeconds.getLast()), startupSeconds.get(starts / 2), "s", new ResultRow.Goal.AtMost(5)));
         try (PortolanKeyValueCluster nodes = PortolanKeyValueCluster.start(3, "1g", directory)) {
             write(nodes.awaitLeaderPort());
             List<Double> failoverSeconds = new ArrayList<>();
@@ -59,16 +64,7 @@ public final class TakeoverSuite implements BenchmarkSuite {
                 Thread.sleep(PAUSE_BETWEEN_KILLS);
             }
             Collections.sort(failoverSeconds);
-            return List.of(
-                    ResultRow.of(
-                            "three daemons that begin, from the start of the last to a write by its"
-                                    + " API,"
-                                    + " median of %d (longest %.2f s)"
-                                            .formatted(starts, startupSeconds.getLast()),
-                            startupSeconds.get(starts / 2),
-                            "s",
-                            new ResultRow.Goal.AtMost(5)),
-                    ResultRow.of(
+            rows.accept(ResultRow.of(
                             "kill -9 of the leader to the next write, p99 of %d (median %.2f s)"
                                     .formatted(kills, failoverSeconds.get(kills / 2)),
                             failoverSeconds.get((int) Math.ceil(0.99 * (kills - 1))),

@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+
 import dev.portolan.model.net.Pem;
 
 import java.io.IOException;
@@ -20,35 +22,6 @@ record BenchmarkCertificate(Path certificate, Path key) {
                 new BenchmarkCertificate(
                         directory.resolve("cert.pem"), directory.resolve("key.pem"));
         if (!Files.exists(files.certificate())) {
-            Process openssl =
-                    new ProcessBuilder(
-                                    List.of(
-                                            "openssl",
-                                            "req",
-                                            "-x509",
-                                            "-newkey",
-                                            "ec",
-                                            "-pkeyopt",
-                                            "ec_paramgen_curve:prime256v1",
-                                            "-nodes",
-                                            "-subj",
-                                            "/CN=localhost",
-                                            "-keyout",
-                                            files.key().toString(),
-                                            "-out",
-                                            files.certificate().toString()))
-                            .redirectErrorStream(true)
-                            .redirectOutput(directory.resolve("openssl.out").toFile())
-                            .start();
-            if (openssl.onExit().join().exitValue() != 0) {
-                throw new IOException(Files.readString(directory.resolve("openssl.out")));
-            }
-        }
-        return files;
-    }
-
-    /** Returns a TLS context that trusts only this certificate. */
-    SSLContext clientContext() throws IOException {
-        return Pem.sslContextTrusting(certificate.toString(), Files.readString(certificate));
-    }
+            var _ = BenchmarkTool.OPENSSL.run("req", "-x509", "-newkey=ec", "-pkeyopt=ec_paramgen_curve:prime256v1", "-nodes", "-subj=/CN=localhost", "-keyout=" + files.key(), "-out=" + files.certificate());
+} return files; }
 }

@@ -39,7 +39,7 @@ public final class BenchmarkDnsMain {
 
     private BenchmarkDnsMain() {}
 
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) throws IOException {
         InMemoryStore store = new InMemoryStore();
         SyntheticServices.writeTo(store);
         if (List.of(arguments).contains(CHURN_ARGUMENT)) {

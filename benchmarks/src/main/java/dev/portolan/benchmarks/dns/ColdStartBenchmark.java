@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.DaemonLauncher;
+
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
@@ -36,15 +38,14 @@ final class ColdStartBenchmark {
     private static final Duration SAMPLE_DURATION = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int RETRY_MILLIS = 5;
-    private static final Path JAR = Path.of("daemon", "target", "portolan.jar");
-
-    private ColdStartBenchmark() {}
+    
+private ColdStartBenchmark() {}
 
     static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
-        createClassArchive();
+        DaemonLauncher.createClassArchive("--resolver");
         writeState(directory.resolve("cold.state"));
         writeKubeconfig(directory.resolve("cold.kubeconfig"));
-        double[] seconds = new double[quick ? 3 : 9];
+        double[] seconds = new double[quick ? 1 : 9];
         double[] throughputRatios = new double[seconds.length];
         UdpLoadGenerator generator = new UdpLoadGenerator();
         for (int i = 0; i < seconds.length; i++) {
@@ -66,9 +67,9 @@ final class ColdStartBenchmark {
                 awaitFirstResponse(process, port);
                 seconds[i] = (System.nanoTime() - start) / 1e9;
                 var _ = generator.run(port, RAMP_UP);
-                double early = generator.run(port, SAMPLE_DURATION);
-                var _ = generator.run(port, Duration.ofSeconds(quick ? 5 : 20));
-                throughputRatios[i] = early / generator.run(port, SAMPLE_DURATION);
+                double early = generator.run(port, SAMPLE_DURATION).perSecond();
+                var _ = generator.run(port, Duration.ofSeconds(quick ? 1 : 20));
+                throughputRatios[i] = early / generator.run(port, SAMPLE_DURATION).perSecond();
             }
         }
         Arrays.sort(seconds);
@@ -80,7 +81,7 @@ final class ColdStartBenchmark {
                         "s",
                         new ResultRow.Goal.AtMost(GOAL_SECONDS)),
                 ResultRow.of(
-                        "its speed 2 s after that, as a share of what it comes to",
+                        "throughput 2 s after a cold start, as a share of the steady state",
                         throughputRatios[throughputRatios.length / 2],
                         "x",
                         new ResultRow.Goal.AtLeast(GOAL_THROUGHPUT_RATIO)));
@@ -95,17 +96,6 @@ final class ColdStartBenchmark {
                 "--corefile=" + corefile,
                 "--kubeconfig=" + directory.resolve("cold.kubeconfig"),
                 "--state=" + directory.resolve("cold.state"));
-    }
-
-    /** Creates the class archive in advance, as a resolver's first start would. */
-    private static void createClassArchive() throws IOException {
-        Process archiver =
-                new ProcessBuilder("deploy/class-archive", "--resolver", JAR.toString())
-                        .inheritIO()
-                        .start();
-        if (archiver.onExit().join().exitValue() != 0) {
-            throw new IOException("cannot create the class archive for " + JAR);
-        }
     }
 
     /** Writes a kubeconfig for an unreachable control cluster. */

@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
@@ -68,8 +70,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
      */
     private record Baseline(
             String name,
-            String program,
-            String aptPackage,
+            BenchmarkTool program,
             String settings,
             List<String> arguments) {}
 
@@ -77,8 +78,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
             List.of(
                     new Baseline(
                             "NSD",
-                            "/usr/sbin/nsd",
-                            "nsd",
+                            BenchmarkTool.NSD,
                             """
                             server:
                               ip-address: 127.0.0.1@%1$d
@@ -102,8 +102,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
                             List.of("-d", "-c", "%s")),
                     new Baseline(
                             "Knot",
-                            "/usr/sbin/knotd",
-                            "knot",
+                            BenchmarkTool.KNOTD,
                             """
                             server:
                               listen: 127.0.0.1@%1$d
@@ -121,8 +120,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
                             List.of("-c", "%s")),
                     new Baseline(
                             "BIND",
-                            "/usr/sbin/named",
-                            "bind9",
+                            BenchmarkTool.NAMED,
                             """
                             tls own { cert-file "%5$s"; key-file "%6$s"; };
                             options {
@@ -141,27 +139,11 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
                             """,
                             List.of("-g", "-n", "1", "-c", "%s")));
 
-    /** The Debian package of each client program. */
-    private static final Map<String, String> CLIENT_PACKAGES =
-            Map.of("/usr/bin/openssl", "openssl", "/usr/bin/h2load", "nghttp2-client");
-
     /**
      * Starts NSD, Knot and BIND, in that order. The directory must contain the zone file {@code
      * zone}.
      */
     static List<DnsServerProcess> startBaselines(Path directory) throws IOException {
-        Map<String, String> packages = new TreeMap<>(CLIENT_PACKAGES);
-        BASELINES.forEach(baseline -> packages.put(baseline.program(), baseline.aptPackage()));
-        List<String> missing =
-                packages.keySet().stream()
-                        .filter(program -> !Files.isExecutable(Path.of(program)))
-                        .map(packages::get)
-                        .toList();
-        if (!missing.isEmpty()) {
-            throw new IllegalStateException(
-                    "the DNS benchmarks need other DNS servers and clients: apt-get install "
-                            + String.join(" ", missing));
-        }
         List<DnsServerProcess> started = new ArrayList<>();
         try {
             for (Baseline baseline : BASELINES) {
@@ -173,7 +155,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
                                 serverDirectory.resolve("settings"),
                                 ports.renderConfig(
                                         baseline.settings(), serverDirectory, directory));
-                List<String> command = new ArrayList<>(List.of(baseline.program()));
+                List<String> command = new ArrayList<>(List.of(baseline.program().executable()));
                 baseline.arguments().forEach(argument -> command.add(argument.formatted(settings)));
                 started.add(start(baseline.name(), ports, command, serverDirectory));
             }

@@ -1,5 +1,10 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.Arrays;
+
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.ResultRow;
@@ -36,43 +41,39 @@ import java.util.SplittableRandom;
 public final class DnsSuite implements BenchmarkSuite {
     private static final double GOAL_QUERY_NANOS = 2_000;
     private static final double GOAL_RESPONSES_PER_SECOND = 20_000;
-    private static final int CLIENTS = 16;
-    private static final int TIMEOUT_MILLIS = 2_000;
-
-    @Override
+    
+@Override
     public String name() {
         return "dns";
     }
 
-    @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
-        List<ResultRow> rows =
-                new ArrayList<>(List.of(measureSingleQuery(quick), measureLoopback(quick)));
-        try (ScratchDirectory directory = ScratchDirectory.create("portolan-dns-")) {
-            rows.addAll(compareWithOtherServers(directory.path(), quick));
-            rows.addAll(EndpointChurnBenchmark.measure(directory.path(), quick));
-            rows.addAll(LargeCatalogBenchmark.measure(directory.path()));
-            rows.addAll(ColdStartBenchmark.measure(directory.path(), quick));
+    @Override public List<BenchmarkTool> requiredTools() { return List.of(BenchmarkTool.DNSPERF, BenchmarkTool.H2LOAD, BenchmarkTool.KNOTD, BenchmarkTool.NAMED, BenchmarkTool.NSD, BenchmarkTool.OPENSSL, BenchmarkTool.TASKSET); }
+
+@Override
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        rows.accept(measureSingleQuery(quick));
+try (ScratchDirectory directory = ScratchDirectory.create("portolan-dns-")) {
+            rows.accept(measureLoopback(directory.path(), quick));
+compareWithOtherServers(directory.path(), quick, rows);
+            EndpointChurnBenchmark.measure(directory.path(), quick).forEach(rows);
+            LargeCatalogBenchmark.measure(directory.path(), quick).forEach(rows);
+            ColdStartBenchmark.measure(directory.path(), quick).forEach(rows);
         }
-        return rows;
     }
 
-    private static List<ResultRow> compareWithOtherServers(Path directory, boolean quick)
+    private static void compareWithOtherServers(Path directory, boolean quick, Consumer<ResultRow> rows)
             throws IOException {
-        List<ResultRow> rows = new ArrayList<>();
         Optional<DnsServerProcess> echo = UdpEchoComparison.start(directory);
         try (ComparedDnsServers servers = ComparedDnsServers.start(directory)) {
             DnsServerProcess.pinLoadGenerator();
-            rows.addAll(UdpThroughputComparison.measure(servers, quick));
+            UdpThroughputComparison.measure(servers, quick).forEach(rows);
             if (echo.isPresent()) {
-                rows.add(UdpEchoComparison.measure(servers.file(), echo.get(), quick));
-                rows.addAll(
-                        UdpLatencyComparison.compareWithEcho(servers.file(), echo.get(), quick));
+                rows.accept(UdpEchoComparison.measure(servers.file(), echo.get(), quick));
+                UdpLatencyComparison.compareWithEcho(servers.file(), echo.get(), quick).forEach(rows);
             }
-            rows.addAll(UdpLatencyComparison.compareWithNsd(servers, quick));
-            rows.addAll(ClientSubnetBenchmark.measure(servers, quick));
-            rows.addAll(StreamTransportComparison.measure(servers, directory, quick));
-            return rows;
+            UdpLatencyComparison.compareWithNsd(servers, quick).forEach(rows);
+            ClientSubnetBenchmark.measure(servers, quick).forEach(rows);
+            StreamTransportComparison.measure(servers, directory, quick, rows);
         } finally {
             DnsServerProcess.unpinLoadGenerator();
             echo.ifPresent(DnsServerProcess::close);
@@ -84,9 +85,9 @@ public final class DnsSuite implements BenchmarkSuite {
                 new OptionsBuilder()
                         .include(AnswerBenchmark.class.getName())
                         .forks(quick ? 0 : 2)
-                        .warmupIterations(quick ? 2 : 5)
+                        .warmupIterations(quick ? 1 : 5)
                         .warmupTime(TimeValue.seconds(1))
-                        .measurementIterations(quick ? 2 : 5)
+                        .measurementIterations(quick ? 1 : 5)
                         .measurementTime(TimeValue.seconds(1))
                         .shouldFailOnError(true)
                         .verbosity(VerboseMode.SILENT)
@@ -98,7 +99,10 @@ public final class DnsSuite implements BenchmarkSuite {
                 new ResultRow.Goal.AtMost(GOAL_QUERY_NANOS));
     }
 
-    private static ResultRow measureLoopback(boolean quick) throws Exception {
+    private static ResultRow measureLoopback(Path directory, boolean quick) throws Exception {
+byte[][] queries = new byte[SyntheticServices.SERVICES][];
+Arrays.setAll(queries, service -> SyntheticServices.query(0, service));
+var dnsperf = new Dnsperf(Dnsperf.writeQueries(directory.resolve("existing.queries"), queries), Dnsperf.CLIENTS, Set.of("NOERROR"));
         try (InMemoryStore store = new InMemoryStore()) {
             SyntheticServices.writeTo(store);
             try (DnsServer server =
@@ -110,56 +114,9 @@ public final class DnsSuite implements BenchmarkSuite {
                             InstantSource.system(),
                             new SplittableRandom(1))) {
                 SyntheticServices.awaitCatalog(server.catalog());
-                InetSocketAddress address = server.addresses().values().iterator().next();
-                DatagramSocket[] sockets = connect(address);
-                try {
-                    double measured =
-                            LoadGenerator.measureThroughput(
-                                    CLIENTS,
-                                    Duration.ofSeconds(quick ? 2 : 10),
-                                    Duration.ofSeconds(quick ? 2 : 20),
-                                    (worker, number) ->
-                                            sendQuery(sockets[worker], worker + number));
-                    return ResultRow.of(
-                            "UDP on loopback, %d names, %d clients that wait for each answer"
-                                    .formatted(SyntheticServices.SERVICES, CLIENTS),
-                            measured,
-                            "answers/s",
-                            new ResultRow.Goal.AtLeast(GOAL_RESPONSES_PER_SECOND));
-                } finally {
-                    for (DatagramSocket socket : sockets) {
-                        socket.close();
-                    }
-                }
-            }
-        }
-    }
-
-    private static DatagramSocket[] connect(InetSocketAddress address) throws IOException {
-        DatagramSocket[] sockets = new DatagramSocket[CLIENTS];
-        for (int i = 0; i < CLIENTS; i++) {
-            sockets[i] = new DatagramSocket();
-            sockets[i].setSoTimeout(TIMEOUT_MILLIS);
-            sockets[i].connect(address);
-        }
-        return sockets;
-    }
-
-    private static void sendQuery(DatagramSocket socket, long number) throws IOException {
-        byte[] query =
-                SyntheticServices.query(
-                        (int) (number & 0xffff), (int) (number % SyntheticServices.SERVICES));
-        byte[] buffer = new byte[1232];
-        DatagramPacket response = new DatagramPacket(buffer, buffer.length);
-        socket.send(new DatagramPacket(query, query.length));
-        socket.receive(response);
-        boolean answered =
-                buffer[0] == query[0]
-                        && buffer[1] == query[1]
-                        && (buffer[3] & 0x0f) == 0
-                        && (buffer[6] != 0 || buffer[7] != 0);
-        if (!answered) {
-            throw new IOException("no address in the answer to query " + number);
-        }
-    }
+                int port = server.addresses().values().iterator().next().getPort();
+var _ = dnsperf.run("udp", port, Duration.ofSeconds(quick ? 1 : 10));
+return ResultRow.of("UDP on loopback, %d names, %d clients that wait for each answer".formatted(SyntheticServices.SERVICES, Dnsperf.CLIENTS),
+dnsperf.run("udp", port, Duration.ofSeconds(quick ? 1 : 20)).perSecond(), "answers/s", new ResultRow.Goal.AtLeast(GOAL_RESPONSES_PER_SECOND));
+}}}
 }

@@ -1,5 +1,10 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.dns.InterleavedRounds.RoundResult;
+import static dev.portolan.benchmarks.dns.InterleavedRounds.median;
+import static dev.portolan.benchmarks.dns.InterleavedRounds.runRound;
+import static dev.portolan.benchmarks.dns.InterleavedRounds.formatMedians;
+
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.ResultRow;
 
@@ -42,8 +47,9 @@ final class EndpointChurnBenchmark {
 
     static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
         UdpLoadGenerator generator = new UdpLoadGenerator();
-        Duration duration = Duration.ofSeconds(quick ? 3 : 6);
-        int rounds = quick ? 3 : 7;
+        InterleavedRounds.Load load = (server, time) -> generator.run(server.ports().plain(), time);
+Duration duration = Duration.ofSeconds(quick ? 1 : 6);
+        int rounds = quick ? 1 : 7;
         List<RoundResult> withoutChurn = new ArrayList<>();
         List<RoundResult> withChurn = new ArrayList<>();
         List<Long> lags = new ArrayList<>();
@@ -54,17 +60,17 @@ final class EndpointChurnBenchmark {
             DnsServerProcess.pinLoadGenerator();
             Path churnFile =
                     directory.resolve("changing.Corefile" + BenchmarkDnsMain.CHURN_FILE_SUFFIX);
-            Duration warmUp = Duration.ofSeconds(quick ? 10 : 20);
+            Duration warmUp = Duration.ofSeconds(quick ? 2 : 20);
             var _ = generator.run(server.ports().plain(), warmUp);
             Files.createFile(churnFile);
             var _ = generator.run(server.ports().plain(), warmUp);
             Files.delete(churnFile);
             for (int round = 0; round < rounds; round++) {
-                withoutChurn.add(runRound(generator, server, duration));
+                withoutChurn.add(runRound(server, duration, load));
                 Files.createFile(churnFile);
                 Future<List<Long>> roundLags =
                         probeExecutor.submit(() -> probeLagNanos(server.ports().plain(), duration));
-                withChurn.add(runRound(generator, server, duration));
+                withChurn.add(runRound(server, duration, load));
                 lags.addAll(roundLags.get());
                 Files.delete(churnFile);
             }
@@ -81,49 +87,16 @@ final class EndpointChurnBenchmark {
                         new ResultRow.Goal.AtMost(GOAL_P99_MILLIS),
                         Optional.empty()),
                 new ResultRow(
-                        "answers that are left of those without changes, " + changes,
+                        "throughput as a share of that without changes, " + changes,
                         median(withChurn, RoundResult::perSecond)
                                 / median(withoutChurn, RoundResult::perSecond),
                         "x",
                         new ResultRow.Goal.AtLeast(GOAL_THROUGHPUT_RATIO),
                         Optional.of(
                                 "without"
-                                        + describe(withoutChurn)
+                                        + formatMedians(withoutChurn)
                                         + "; with"
-                                        + describe(withChurn))));
-    }
-
-    /**
-     * The result of one round.
-     *
-     * @param cpuMicros the CPU time per response, including the time spent on changes
-     */
-    private record RoundResult(double perSecond, double cpuMicros) {}
-
-    private static RoundResult runRound(
-            UdpLoadGenerator generator, DnsServerProcess server, Duration duration)
-            throws IOException {
-        Duration before = server.process().cpuTime();
-        long responses = generator.run(server.ports().plain(), duration);
-        double cpuMicros = server.process().cpuTime().minus(before).toNanos() / 1e3;
-        return new RoundResult(responses * 1e9 / duration.toNanos(), cpuMicros / responses);
-    }
-
-    private static String describe(List<RoundResult> results) {
-        return String.format(
-                Locale.ROOT,
-                " %,.0f/s at %.2f µs",
-                median(results, RoundResult::perSecond),
-                median(results, RoundResult::cpuMicros));
-    }
-
-    private static double median(List<RoundResult> results, ToDoubleFunction<RoundResult> metric) {
-        return results.stream()
-                .mapToDouble(metric)
-                .sorted()
-                .skip(results.size() / 2)
-                .findFirst()
-                .orElseThrow();
+                                        + formatMedians(withChurn))));
     }
 
     /** Polls the probe service, and returns the age of each change when it first appears. */

@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
+import com.google.common.math.Quantiles;
+
 import dev.portolan.benchmarks.ResultRow;
 
 import java.io.IOException;
@@ -26,10 +28,10 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
      */
     record RoundResult(double perSecond, double cpuMicros) {}
 
-    /** A load that runs against a server for a given time and returns the number of responses. */
+    /** A load that runs against a server for a given time. */
     @FunctionalInterface
     interface Load {
-        long run(DnsServerProcess server, Duration duration) throws IOException;
+        ResponseCount run(DnsServerProcess server, Duration duration) throws IOException;
     }
 
     static InterleavedRounds run(
@@ -45,14 +47,13 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
         return new InterleavedRounds(results);
     }
 
-    private static RoundResult runRound(DnsServerProcess server, Duration duration, Load load)
+    static RoundResult runRound(DnsServerProcess server, Duration duration, Load load)
             throws IOException {
-        long start = System.nanoTime();
         Duration before = server.process().cpuTime();
-        long responses = load.run(server, duration);
+        ResponseCount responses = load.run(server, duration);
         double nanos = server.process().cpuTime().minus(before).toNanos();
         return new RoundResult(
-                responses * 1e9 / (System.nanoTime() - start), nanos / 1e3 / responses);
+                responses.perSecond(), nanos / 1e3 / responses.total());
     }
 
     /** Returns a row with Portolan's throughput divided by the peer's. */
@@ -114,7 +115,7 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
         return Objects.requireNonNull(results.get(server.name()));
     }
 
-    private static String formatMedians(List<RoundResult> results) {
+    static String formatMedians(List<RoundResult> results) {
         return String.format(
                 Locale.ROOT,
                 " %,.0f/s at %.2f µs",
@@ -123,11 +124,5 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
     }
 
     static <T> double median(List<T> values, ToDoubleFunction<T> metric) {
-        return values.stream()
-                .mapToDouble(metric)
-                .sorted()
-                .skip(values.size() / 2)
-                .findFirst()
-                .orElseThrow();
-    }
+        return Quantiles.median().compute(values.stream().mapToDouble(metric).toArray());}
 }

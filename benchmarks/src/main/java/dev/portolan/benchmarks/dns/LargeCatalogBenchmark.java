@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.ToolOutput;
+
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
@@ -30,11 +32,9 @@ import java.util.SplittableRandom;
 
 /**
  * A benchmark of load time, memory and lookup time for a catalog of one million services with one
- * to five addresses each. A fresh JVM runs {@link #main} with the saved catalog file as its
- * argument.
- */
+ * to five addresses each. A fresh JVM runs {@link #main} with the saved catalog file and the number of names as its arguments.
+*/
 final class LargeCatalogBenchmark {
-    private static final int NAMES = 1_000_000;
     private static final int NAMESPACES = 1_000;
     private static final int MEMBERS = 3;
     private static final int BATCH_SIZE = 64;
@@ -42,87 +42,34 @@ final class LargeCatalogBenchmark {
     private static final double GOAL_BYTES_PER_NAME = 200;
     private static final double GOAL_LOOKUP_NANOS = 600;
     private static final double GOAL_LOAD_SECONDS = 3;
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    
+private LargeCatalogBenchmark() {}
 
-    private LargeCatalogBenchmark() {}
+    static List<ResultRow> measure(Path directory, boolean quick) throws IOException {
+int count = quick ? 50_000 : 1_000_000;
+Path file = directory.resolve("names");
+try (CatalogCacheFile catalogFile = CatalogCacheFile.open(file)) { catalogFile.scheduleWrite(buildCatalog(count)); }
+ToolOutput output = ToolOutput.of(ChildProcess.javaCommand(ChildProcess.RESOLVER_JVM_OPTIONS, LargeCatalogBenchmark.class, List.of(file.toString(), Integer.toString(count))));
+String names = "%,d names".formatted(count);
+return List.of(
+ResultRow.of("memory for each of " + names + ", 3 addresses on average", output.number("bytesPerName=(\\S+)"), "bytes", new ResultRow.Goal.AtMost(GOAL_BYTES_PER_NAME)),
+ResultRow.of("a random one of " + names + ", from its name to its addresses", output.number("lookupNanos=(\\S+)"), "ns", new ResultRow.Goal.AtMost(GOAL_LOOKUP_NANOS)),
+ResultRow.of(names + " from the state on disk, in a new process", output.number("loadSeconds=(\\S+)"), "s", new ResultRow.Goal.AtMost(GOAL_LOAD_SECONDS)));
+}
 
-    static List<ResultRow> measure(Path directory) {
-        Path file = directory.resolve("names");
-        try (CatalogCacheFile catalogFile = CatalogCacheFile.open(file)) {
-            catalogFile.scheduleWrite(buildCatalog());
-        }
-        try (ChildProcess process =
-                ChildProcess.start(
-                        "million",
-                        ChildProcess.javaCommand(
-                                ChildProcess.RESOLVER_JVM_OPTIONS,
-                                LargeCatalogBenchmark.class,
-                                List.of(file.toString())),
-                        directory)) {
-            double[] results =
-                    BenchmarkPoller.until(
-                            TIMEOUT,
-                            "the results of the large catalog benchmark",
-                            () -> {
-                                process.requireAlive();
-                                return readResults(directory.resolve("million.out"));
-                            });
-            return List.of(
-                    ResultRow.of(
-                            "memory for each of 1,000,000 names, 3 addresses on average",
-                            results[1],
-                            "bytes",
-                            new ResultRow.Goal.AtMost(GOAL_BYTES_PER_NAME)),
-                    ResultRow.of(
-                            "a random one of 1,000,000 names, from its name to its addresses",
-                            results[2],
-                            "ns",
-                            new ResultRow.Goal.AtMost(GOAL_LOOKUP_NANOS)),
-                    ResultRow.of(
-                            "1,000,000 names from the state on disk, in a new process",
-                            results[0],
-                            "s",
-                            new ResultRow.Goal.AtMost(GOAL_LOAD_SECONDS)));
-        }
-    }
+public static void main(String[] arguments) {
+int count = Integer.parseInt(arguments[1]);
+long before = usedHeap();
+long start = System.nanoTime();
+try (CatalogCacheFile catalogFile = CatalogCacheFile.open(Path.of(arguments[0]))) {
+ServiceCatalog catalog = catalogFile.read().orElseThrow();
+double seconds = (System.nanoTime() - start) / 1e9;
+double bytes = (double) (usedHeap() - before) / count;
+System.out.printf("loadSeconds=%s bytesPerName=%s lookupNanos=%s%n", seconds, bytes, measureLookupNanos(catalog, count));
+}
+}
 
-    /**
-     * Parses the child's result line once it is complete: load seconds, bytes per name, and
-     * nanoseconds per lookup.
-     */
-    private static Optional<double[]> readResults(Path output) {
-        try {
-            return Files.readAllLines(output).stream()
-                    .filter(line -> line.startsWith("figures ") && line.endsWith(" end"))
-                    .map(line -> line.split(" "))
-                    .map(words ->
-                            Arrays.stream(words, 1, 4).mapToDouble(Double::parseDouble).toArray())
-                    .findFirst();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    public static void main(String[] arguments) throws IOException {
-        long before = usedHeap();
-        long start = System.nanoTime();
-        try (CatalogCacheFile catalogFile = CatalogCacheFile.open(Path.of(arguments[0]))) {
-            ServiceCatalog catalog = catalogFile.read().orElseThrow();
-            double seconds = (System.nanoTime() - start) / 1e9;
-            double bytes = (double) (usedHeap() - before) / NAMES;
-            System.out.println(
-                    "figures "
-                            + seconds
-                            + " "
-                            + bytes
-                            + " "
-                            + measureLookupNanos(catalog)
-                            + " end");
-        }
-        System.in.transferTo(OutputStream.nullOutputStream());
-    }
-
-    private static long usedHeap() {
+private static long usedHeap() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
@@ -132,13 +79,13 @@ final class LargeCatalogBenchmark {
      * batch, so that they are in the CPU cache like the name of a real query, while their catalog
      * entries are not.
      */
-    private static double measureLookupNanos(ServiceCatalog catalog) {
+    private static double measureLookupNanos(ServiceCatalog catalog, int count) {
         SplittableRandom random = new SplittableRandom(1);
         ServiceName[] names = new ServiceName[BATCH_SIZE];
         double[] batchNanos = new double[BATCHES];
         for (int pass = 0; pass < 2; pass++) {
             for (int batch = 0; batch < BATCHES; batch++) {
-                Arrays.setAll(names, i -> name(random.nextInt(NAMES)));
+                Arrays.setAll(names, i -> name(random.nextInt(count)));
                 long start = System.nanoTime();
                 for (ServiceName name : names) {
                     if (addresses(catalog, name).isEmpty()) {
@@ -163,7 +110,7 @@ final class LargeCatalogBenchmark {
         return ServiceName.of("ns-" + number % NAMESPACES, "svc-" + number);
     }
 
-    private static ServiceCatalog buildCatalog() {
+    private static ServiceCatalog buildCatalog(int count) {
         CatalogBuilder builder = new CatalogBuilder();
         for (int member = 0; member < MEMBERS; member++) {
             put(
@@ -172,7 +119,7 @@ final class LargeCatalogBenchmark {
                     member(member));
         }
         Document export = Document.empty();
-        for (int number = 0; number < NAMES; number++) {
+        for (int number = 0; number < count; number++) {
             ServiceName name = name(number);
             String cluster = "m" + number % MEMBERS;
             Namespace namespace = name.namespace();
@@ -186,7 +133,7 @@ final class LargeCatalogBenchmark {
                             ResourceType.MEMBER_SERVICES, namespace, name.name() + "." + cluster),
                     service(name, cluster, number));
         }
-        return builder.build(new Revision(NAMES));
+        return builder.build(new Revision(count));
     }
 
     private static void put(CatalogBuilder builder, ResourceKey key, Document content) {

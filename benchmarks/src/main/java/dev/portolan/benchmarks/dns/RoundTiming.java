@@ -11,7 +11,7 @@ import java.time.Duration;
 record RoundTiming(Duration warmUp, Duration roundDuration, int rounds) {
     static RoundTiming of(boolean quick) {
         return quick
-                ? new RoundTiming(Duration.ofSeconds(3), Duration.ofSeconds(1), 1)
+                ? new RoundTiming(Duration.ofSeconds(1), Duration.ofMillis(500), 1)
                 : new RoundTiming(Duration.ofSeconds(15), Duration.ofSeconds(2), 5);
     }
 }

@@ -1,5 +1,9 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.Set;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.ResultRow;
 
 import java.io.IOException;
@@ -14,68 +18,26 @@ final class StreamTransportComparison {
     /** The JIT needs about 15,000 HTTP/2 connections to compile all of the connection setup. */
     private static final int HTTPS_WARM_UP_FACTOR = 3;
 
-    private StreamTransportComparison() {}
+    private static final int PIPELINED_QUERIES = 800;
 
-    /**
-     * Runs the comparisons.
-     *
-     * @param directory the directory with the servers' certificate
-     */
-    static List<ResultRow> measure(ComparedDnsServers servers, Path directory, boolean quick)
-            throws IOException {
-        RoundTiming timing = RoundTiming.of(quick);
-        DnsServerProcess portolan = servers.file();
-        var generator =
-                new PipelinedTcpGenerator(
-                        BenchmarkCertificate.loadOrCreate(directory).clientContext());
-        InterleavedRounds.Load tcp =
-                (server, duration) -> generator.run(server.ports().plain(), false, duration);
-        InterleavedRounds.Load tls =
-                (server, duration) -> generator.run(server.ports().tls(), true, duration);
-        var _ = tcp.run(portolan, timing.warmUp());
-        var _ = tls.run(portolan, timing.warmUp());
-        var handshakes = new HandshakeLoadGenerator(directory);
-        var _ = handshakes.runTls(portolan, timing.warmUp());
-        var _ = handshakes.runHttps(portolan, timing.warmUp().multipliedBy(HTTPS_WARM_UP_FACTOR));
-        return List.of(
-                InterleavedRounds.run(
-                                timing.rounds(),
-                                timing.roundDuration(),
-                                tcp,
-                                portolan,
-                                servers.knot())
-                        .throughputRow(
-                                "TCP, pipelined, as a multiple of ", portolan, servers.knot(), 4),
-                InterleavedRounds.run(
-                                timing.rounds(),
-                                timing.roundDuration(),
-                                tls,
-                                portolan,
-                                servers.nsd())
-                        .throughputRow(
-                                "TLS, pipelined, as a multiple of ", portolan, servers.nsd(), 3),
-                InterleavedRounds.run(
-                                timing.rounds(),
-                                timing.roundDuration(),
-                                handshakes::runTls,
-                                portolan,
-                                servers.bind())
-                        .cpuEfficiencyRow(
-                                "TLS handshakes for a second of processor time, as a multiple of ",
-                                portolan,
-                                servers.bind(),
-                                1),
-                InterleavedRounds.run(
-                                timing.rounds(),
-                                timing.roundDuration(),
-                                handshakes::runHttps,
-                                portolan,
-                                servers.bind())
-                        .cpuEfficiencyRow(
-                                "HTTPS, a connection for each query, for a second of processor"
-                                        + " time, as a multiple of ",
-                                portolan,
-                                servers.bind(),
-                                1));
-    }
+private StreamTransportComparison() {}
+
+static void measure(ComparedDnsServers servers, Path directory, boolean quick, Consumer<ResultRow> rows) throws IOException {
+RoundTiming timing = RoundTiming.of(quick);
+DnsServerProcess portolan = servers.file();
+Path queries = Dnsperf.writeQueries(directory.resolve("mix.queries"), UdpLoadGenerator.queryMix());
+var dnsperf = new Dnsperf(queries, PIPELINED_QUERIES, Set.of("NOERROR", "NXDOMAIN"));
+InterleavedRounds.Load tcp = (server, duration) -> dnsperf.run("tcp", server.ports().plain(), duration);
+InterleavedRounds.Load tls = (server, duration) -> dnsperf.run("dot", server.ports().tls(), duration);
+rows.accept(compare(timing, tcp, portolan, servers.knot()).throughputRow("TCP, pipelined, as a multiple of ", portolan, servers.knot(), 4));
+rows.accept(compare(timing, tls, portolan, servers.nsd()).throughputRow("TLS, pipelined, as a multiple of ", portolan, servers.nsd(), 3));
+rows.accept(compare(timing, HandshakeLoadGenerator::runTls, portolan, servers.bind()).cpuEfficiencyRow("TLS handshakes per CPU-second, as a multiple of ", portolan, servers.bind(), 1));
+var httpsTiming = new RoundTiming(timing.warmUp().multipliedBy(HTTPS_WARM_UP_FACTOR), timing.roundDuration(), timing.rounds());
+rows.accept(compare(httpsTiming, HandshakeLoadGenerator::runHttps, portolan, servers.bind()).cpuEfficiencyRow("HTTPS connections with one query, per CPU-second, as a multiple of ", portolan, servers.bind(), 1));
+}
+
+private static InterleavedRounds compare(RoundTiming timing, InterleavedRounds.Load load, DnsServerProcess portolan, DnsServerProcess peer) throws IOException {
+var _ = load.run(portolan, timing.warmUp());
+return InterleavedRounds.run(timing.rounds(), timing.roundDuration(), load, portolan, peer);
+}
 }

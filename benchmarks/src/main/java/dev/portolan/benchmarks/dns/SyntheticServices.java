@@ -1,5 +1,6 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.dns.catalog.CatalogSource;
 import dev.portolan.model.resource.Document;
@@ -7,7 +8,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
-
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -84,18 +84,9 @@ final class SyntheticServices {
     }
 
     /** Waits, with a timeout, until the service catalog is loaded. */
-    static void awaitCatalog(CatalogSource catalog) throws InterruptedException {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (catalog.current().isEmpty()) {
-            if (System.nanoTime() > end) {
-                throw new IllegalStateException(
-                        "the service catalog was not loaded within " + TIMEOUT);
-            }
-            Thread.sleep(10);
-        }
-    }
+    static void awaitCatalog(CatalogSource catalog) { BenchmarkPoller.until(TIMEOUT, "the service catalog", catalog::current); }
 
-    /** Encodes an A query for a service, as a stub resolver sends it. */
+/** Encodes an A query for a service, as a stub resolver sends it. */
     static byte[] query(int id, int service) {
         return query(id, serviceName(service), TYPE_A);
     }

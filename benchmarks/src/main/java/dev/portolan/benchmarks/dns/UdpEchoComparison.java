@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+
 import dev.portolan.benchmarks.ResultRow;
 
 import org.slf4j.Logger;
@@ -18,39 +20,24 @@ import java.util.Optional;
  * sets. The echo server is compiled locally.
  */
 final class UdpEchoComparison {
-    private static final Logger log = LoggerFactory.getLogger(UdpEchoComparison.class);
     private static final double GOAL_RATIO = 0.85;
 
     private UdpEchoComparison() {}
 
     /**
-     * Compiles and starts the echo server. Logs a warning and returns empty if there is no C
+     * Compiles and starts the echo server. Prints a warning and returns empty if there is no C
      * compiler.
      */
     static Optional<DnsServerProcess> start(Path directory) throws IOException {
-        Path source = directory.resolve("echo.c");
+        Optional<String> missing = BenchmarkTool.describeMissing(List.of(BenchmarkTool.CC));
+if (missing.isPresent()) { System.err.println("skipping the C echo rows: " + missing.get()); return Optional.empty(); }
+Path source = directory.resolve("echo.c");
         try (InputStream in = UdpEchoComparison.class.getResourceAsStream("echo.c")) {
             Files.write(source, Objects.requireNonNull(in, "echo.c").readAllBytes());
         }
         Path program = directory.resolve("echo");
-        Path compilerOutput = directory.resolve("cc.out");
-        try {
-            Process compiler =
-                    new ProcessBuilder("cc", "-O2", "-o", program.toString(), source.toString())
-                            .redirectErrorStream(true)
-                            .redirectOutput(compilerOutput.toFile())
-                            .start();
-            if (compiler.onExit().join().exitValue() != 0) {
-                throw new IllegalStateException("echo.c: " + Files.readString(compilerOutput));
-            }
-        } catch (IOException e) {
-            log.warn(
-                    "skipping the C echo comparison because there is no C compiler: apt-get install"
-                            + " gcc ({})",
-                    e.toString());
-            return Optional.empty();
-        }
-        var ports = DnsServerProcess.ListenPorts.findFree();
+        var _ = BenchmarkTool.CC.run("-O2", "-o", program.toString(), source.toString());
+var ports = DnsServerProcess.ListenPorts.findFree();
         return Optional.of(
                 DnsServerProcess.start(
                         "C echo",

@@ -40,8 +40,7 @@ final class UdpLatencyComparison {
         DnsServerProcess file = servers.file();
         double rate =
                 new UdpLoadGenerator().run(nsd.ports().plain(), timing.roundDuration())
-                        * 1e9
-                        / timing.roundDuration().toNanos()
+                        .perSecond()
                         / 2;
         var generator = new FixedRateUdpGenerator();
         List<int[]> portolanRounds = new ArrayList<>();
@@ -49,7 +48,7 @@ final class UdpLatencyComparison {
         boolean realTime;
         try {
             realTime = file.setRealTimePriority(true) && nsd.setRealTimePriority(true);
-            for (int round = -WARM_UP_ROUNDS; round < 2 * timing.rounds(); round++) {
+            for (int round = quick ? -1 : -WARM_UP_ROUNDS; round < 2 * timing.rounds(); round++) {
                 int[] portolanMicros = runRound(generator, rate, timing, file);
                 int[] nsdMicros = runRound(generator, rate, timing, nsd);
                 if (round >= 0) {
@@ -83,23 +82,22 @@ final class UdpLatencyComparison {
     }
 
     /**
-     * Sends the same queries to both servers simultaneously, for ten minutes or, in a quick run,
-     * one.
-     */
+     * Sends the same queries to both servers simultaneously, for ten minutes in a full run.
+*/
     static List<ResultRow> compareWithEcho(
             DnsServerProcess portolan, DnsServerProcess echo, boolean quick) throws IOException {
         var generator = new FixedRateUdpGenerator();
         int[] ports = {portolan.ports().plain(), echo.ports().plain()};
-        var _ = generator.run(STEADY_RATE, Duration.ofSeconds(5), ports);
-        Duration duration = Duration.ofMinutes(quick ? 1 : 10);
+        var _ = generator.run(STEADY_RATE, Duration.ofSeconds(quick ? 1 : 5), ports);
+        Duration duration = quick ? Duration.ofSeconds(2) : Duration.ofMinutes(10);
         int[][] micros =
                 generator.run(STEADY_RATE, duration, ports).stream()
                         .map(FixedRateUdpGenerator.Latencies::allMicros)
                         .toArray(int[][]::new);
         int[] excessMicros = excessLatency(micros[0], micros[1]);
         String conditions =
-                " in %d min at %,.0f queries/s that a C echo beside it does not show"
-                        .formatted(duration.toMinutes(), STEADY_RATE);
+                " in %d s at %,.0f queries/s, in excess of a C echo on the same core"
+                        .formatted(duration.toSeconds(), STEADY_RATE);
         int[] portolanSorted = sorted(micros[0]);
         int[] echoSorted = sorted(micros[1]);
         return List.of(

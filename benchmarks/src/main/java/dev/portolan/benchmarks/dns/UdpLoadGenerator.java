@@ -1,5 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.daemon.Portolan;
+
 import dev.portolan.dns.socket.UdpSocket;
 
 import java.io.IOException;
@@ -14,7 +16,7 @@ import java.util.SplittableRandom;
 /**
  * A closed-loop DNS load generator over UDP: each response triggers the next query. In the default
  * mix, 80 % of the queries find an address, 10 % get NXDOMAIN and 10 % NODATA. It uses one thread
- * and batched I/O, so that it costs less than any server under test.
+ * and batched I/O, so that it costs less than any server under test. dnsperf cannot replace it: on one core, dnsperf saturates before Portolan does.
  */
 final class UdpLoadGenerator {
     private static final int QUERY_COUNT = 0x10000;
@@ -27,7 +29,7 @@ final class UdpLoadGenerator {
     private static final int WINDOW = 48;
 
     private static final Duration LOSS_TIMEOUT = Duration.ofMillis(100);
-    static final int NXDOMAIN = 3;
+    private static final int NXDOMAIN = 3;
 
     private final byte[][] queries;
     private final byte[] response = new byte[UdpSocket.MAX_PACKET_BYTES];
@@ -69,11 +71,11 @@ final class UdpLoadGenerator {
     }
 
     /**
-     * Generates load and returns the number of responses.
+     * Generates load.
      *
      * @throws IOException on an RCODE other than NOERROR and NXDOMAIN
      */
-    long run(int port, Duration duration) throws IOException {
+    ResponseCount run(int port, Duration duration) throws IOException {
         var server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         List<UdpSocket> sockets = new ArrayList<>();
         try {
@@ -90,10 +92,10 @@ final class UdpLoadGenerator {
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // Yielding lets the kernel deliver packets.
-    private long run(List<UdpSocket> sockets, InetSocketAddress server, Duration duration)
+    private ResponseCount run(List<UdpSocket> sockets, InetSocketAddress server, Duration duration)
             throws IOException {
         long responses = 0;
-        long now = System.nanoTime();
+        long start = System.nanoTime(); long now = start;
         long end = now + duration.toNanos();
         long lastResponseAt = now - LOSS_TIMEOUT.toNanos();
         while (now < end) {
@@ -112,7 +114,7 @@ final class UdpLoadGenerator {
             now = System.nanoTime();
             lastResponseAt = count > 0 ? now : lastResponseAt;
         }
-        return responses;
+        return ResponseCount.since(start, responses);
     }
 
     private void fillWindows(List<UdpSocket> sockets, InetSocketAddress server) throws IOException {

@@ -30,12 +30,12 @@ final class UdpThroughputComparison {
         DnsServerProcess chain = servers.chain();
         DnsServerProcess kubernetes = servers.kubernetes();
         for (DnsServerProcess portolan : List.of(file, chain, kubernetes)) {
-            var _ = load.run(portolan, Duration.ofSeconds(quick ? 4 : 20));
+            var _ = load.run(portolan, Duration.ofSeconds(quick ? 2 : 20));
         }
         InterleavedRounds rounds =
                 InterleavedRounds.run(
-                        quick ? 3 : 7,
-                        Duration.ofSeconds(quick ? 1 : 3),
+                        quick ? 1 : 7,
+                        Duration.ofMillis(quick ? 500 : 3_000),
                         load,
                         servers.nsd(),
                         servers.knot(),
@@ -52,7 +52,7 @@ final class UdpThroughputComparison {
                 rounds.throughputRow(label, file, servers.knot(), 1.25),
                 rounds.throughputRow(label, file, servers.bind(), 2),
                 new ResultRow(
-                        "processor time for each of these queries",
+                        "CPU time for each of these queries",
                         rounds.cpuMicros(file),
                         "µs",
                         new ResultRow.Goal.AtMost(GOAL_CPU_MICROS),
@@ -66,7 +66,7 @@ final class UdpThroughputComparison {
 
     private static ResultRow compareWithCoreDns(String label, double cpuMicros) {
         return new ResultRow(
-                "processor time for a query, " + label,
+                "CPU time for a query, " + label,
                 cpuMicros,
                 "µs",
                 new ResultRow.Goal.AtMost(COREDNS_CPU_MICROS / 5),

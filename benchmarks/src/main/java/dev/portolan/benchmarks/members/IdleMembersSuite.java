@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks.members;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -21,10 +24,10 @@ public final class IdleMembersSuite implements BenchmarkSuite {
     }
 
     @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
-        int count = quick ? 50 : 500;
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        int count = quick ? 10 : 500;
         // One minute covers the daemon's least frequent periodic task, API discovery.
-        Duration window = Duration.ofSeconds(quick ? 15 : 60);
+        Duration window = Duration.ofSeconds(quick ? 6 : 60);
         try (var directory = ScratchDirectory.create("portolan-bench-idle");
                 var members = new SimulatedMembers(count, directory.path());
                 var daemon = BenchmarkDaemon.start(directory.path())) {
@@ -39,13 +42,12 @@ public final class IdleMembersSuite implements BenchmarkSuite {
             }
             String label =
                     count + " idle simulated members (heartbeats, no latency reports), daemon's ";
-            return List.of(
-                    ResultRow.of(
+            rows.accept(ResultRow.of(
                             label + "CPU",
                             percent,
                             "% of a core",
-                            new ResultRow.Goal.AtMost(GOAL_CORE_PERCENT)),
-                    ResultRow.of(
+                            new ResultRow.Goal.AtMost(GOAL_CORE_PERCENT)));
+rows.accept(ResultRow.of(
                             label + "resident memory",
                             daemon.residentMebibytes(),
                             "MiB",

@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks.members;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
@@ -42,8 +45,8 @@ public final class LostMemberSuite implements BenchmarkSuite {
     }
 
     @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
-        int workloads = quick ? 200 : 1_000;
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        int workloads = quick ? 50 : 1_000;
         try (var directory = ScratchDirectory.create("portolan-bench-lost");
                 var members = new SimulatedMembers(MEMBERS, directory.path());
                 var daemon = BenchmarkDaemon.start(directory.path())) {
@@ -68,8 +71,7 @@ public final class LostMemberSuite implements BenchmarkSuite {
             String label =
                     "1 of %d simulated members lost, until its %d workloads are applied elsewhere"
                             .formatted(MEMBERS, workloads);
-            return List.of(
-                    ResultRow.of(label, seconds, "s", new ResultRow.Goal.AtMost(GOAL_SECONDS)));
+            rows.accept(ResultRow.of(label, seconds, "s", new ResultRow.Goal.AtMost(GOAL_SECONDS)));
         }
     }
 

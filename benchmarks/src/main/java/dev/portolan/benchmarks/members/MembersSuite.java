@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks.members;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 
@@ -16,7 +19,7 @@ import java.util.Optional;
  * those exist, and otherwise our own.
  */
 public final class MembersSuite implements BenchmarkSuite {
-    private static final String KARMADA = "Karmada v1.3, 100 clusters, published: ";
+    private static final String KARMADA = "not comparable, one simulated member here; Karmada v1.3 with 100 clusters, published: ";
     private static final double KARMADA_APPLY_P50_MILLIS = 706;
     private static final double KARMADA_APPLY_P99_MILLIS = 1_298;
     private static final double KARMADA_JOIN_P50_MILLIS = 5_356;
@@ -29,19 +32,18 @@ public final class MembersSuite implements BenchmarkSuite {
     }
 
     @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
-        List<ResultRow> rows = new ArrayList<>();
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         try (SingleMemberFixture member = SingleMemberFixture.start(20)) {
             LatencySamples reported =
                     new EndpointLatencyBenchmark(member).measure(quick ? 50 : 500);
             String endpoint =
                     "endpoint ready in a member to MemberService in the store, %s (own goal)";
-            rows.add(
+            rows.accept(
                     ownGoalRow(
                             endpoint.formatted("p50"),
                             reported.quantile(0.50),
                             GOAL_ENDPOINT_P50_MILLIS));
-            rows.add(
+            rows.accept(
                     ownGoalRow(
                             endpoint.formatted("p99"),
                             reported.quantile(0.99),
@@ -51,12 +53,12 @@ public final class MembersSuite implements BenchmarkSuite {
             LatencySamples applied =
                     new PropagationLatencyBenchmark(member).measure(quick ? 30 : 200);
             String workload = "commit of a Placement to the Deployment in the member, %s";
-            rows.add(
+            rows.accept(
                     karmadaRow(
                             workload.formatted("p50"),
                             applied.quantile(0.50),
                             KARMADA_APPLY_P50_MILLIS));
-            rows.add(
+            rows.accept(
                     karmadaRow(
                             workload.formatted("p99"),
                             applied.quantile(0.99),
@@ -64,19 +66,18 @@ public final class MembersSuite implements BenchmarkSuite {
         }
         try (SingleMemberFixture member = SingleMemberFixture.start(MemberJoinBenchmark.NODES)) {
             LatencySamples joined = new MemberJoinBenchmark(member).measure(quick ? 1 : 9);
-            rows.add(
+            rows.accept(
                     karmadaRow(
                             "join of a member with 1,000 nodes and 10,000 pods to Ready with its"
                                     + " inventory, p50",
                             joined.quantile(0.50),
                             KARMADA_JOIN_P50_MILLIS));
         }
-        rows.addAll(new LostMemberSuite().run(quick));
-        rows.addAll(new IdleMembersSuite().run(quick));
+        new LostMemberSuite().run(quick, rows);
+        new IdleMembersSuite().run(quick, rows);
         if (!quick) {
-            rows.addAll(new RealMembersSuite().run(false));
+            new RealMembersSuite().run(false, rows);
         }
-        return rows;
     }
 
     private static ResultRow ownGoalRow(String label, double measured, double goal) {

@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks.members;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.model.fixture.LabLayout;
 
@@ -13,26 +16,24 @@ import java.util.List;
  * A benchmark of the agent in the real clusters of the {@link BenchmarkLab}: its idle CPU and
  * memory use, and the duration of a join.
  */
-record RealAgentBenchmark(BenchmarkLab lab) {
-    private static final Duration IDLE_WINDOW = Duration.ofSeconds(40);
+record RealAgentBenchmark(BenchmarkLab lab, boolean quick) {
     private static final double GOAL_MEBIBYTES = 150;
     private static final double GOAL_CORE_PERCENT = 2;
     private static final double GOAL_JOIN_SECONDS = 30;
 
-    List<ResultRow> measure() throws Exception {
-        List<ResultRow> rows = new ArrayList<>(measureIdle());
-        double seconds = LatencySamples.collect(0, 3, _ -> joinMillis()).quantile(0.5) / 1000;
-        rows.add(
+    void measure( Consumer<ResultRow> rows) throws Exception {
+        measureIdle(Duration.ofSeconds(quick ? 5 : 40)).forEach(rows); int joins = quick ? 1 : 3;
+        double seconds = LatencySamples.collect(0, joins, _ -> joinMillis()).quantile(0.5) / 1000;
+        rows.accept(
                 ResultRow.of(
                         "join of a real cluster until it is Ready with its agent (image already on"
-                                + " the node), median of 3",
+                                + " the node), median of " + joins,
                         seconds,
                         "s",
                         new ResultRow.Goal.AtMost(GOAL_JOIN_SECONDS)));
-        return rows;
     }
 
-    private List<ResultRow> measureIdle() throws IOException, InterruptedException {
+    private List<ResultRow> measureIdle(Duration window) throws IOException, InterruptedException {
         long nodePid =
                 Long.parseLong(
                         Files.readString(LabLayout.clusterDirectory("alpha").resolve("pid"))
@@ -50,7 +51,7 @@ record RealAgentBenchmark(BenchmarkLab lab) {
                                 new IOException(
                                         "alpha runs no agent; start the lab without --no-agents"));
         Duration before = agent.info().totalCpuDuration().orElseThrow();
-        Thread.sleep(IDLE_WINDOW);
+        Thread.sleep(window);
         Duration used = agent.info().totalCpuDuration().orElseThrow().minus(before);
         return List.of(
                 ResultRow.of(
@@ -60,7 +61,7 @@ record RealAgentBenchmark(BenchmarkLab lab) {
                         new ResultRow.Goal.AtMost(GOAL_MEBIBYTES)),
                 ResultRow.of(
                         "idle agent with two peers, CPU",
-                        100.0 * used.toMillis() / IDLE_WINDOW.toMillis(),
+                        100.0 * used.toMillis() / window.toMillis(),
                         "% of a core",
                         new ResultRow.Goal.AtMost(GOAL_CORE_PERCENT)));
     }

@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks.members;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 
@@ -17,12 +20,7 @@ public final class RealMembersSuite implements BenchmarkSuite {
     }
 
     @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         try (BenchmarkLab lab = BenchmarkLab.open()) {
-            List<ResultRow> rows =
-                    new ArrayList<>(new RealPropagationBenchmark(lab, quick ? 50 : 500).measure());
-            rows.addAll(new RealAgentBenchmark(lab).measure());
-            return rows;
-        }
-    }
+            new RealPropagationBenchmark(lab, quick).measure(rows); new RealAgentBenchmark(lab, quick).measure(rows); }}
 }

@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks.members;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.ResultRow;
 
 import java.io.IOException;
@@ -36,11 +39,7 @@ final class RealPropagationBenchmark {
                     "apiserver_request_total\\{.*,resource=\"(?:secrets|serviceaccounts|services|deployments)\".*subresource=\"\",verb=\"(?:APPLY|PATCH|PUT|POST|DELETE)\".*}"
                         + " (\\S+)");
 
-    /**
-     * Time for the members' rate-limited controllers to finish, so that no run pays for another.
-     */
-    private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
-
+    
     private static final String POLICY =
             """
             apiVersion: portolan.dev/v1alpha1
@@ -70,22 +69,27 @@ final class RealPropagationBenchmark {
                spec: {hostNetwork: false, containers: [{name: main, image: "busybox:1"}]}}}}
             """;
 
-    private final BenchmarkLab lab;
+    /**
+     * Time for the members' rate-limited controllers to finish, so that no run pays for another.
+     */
+    private final Duration settleTime;
+
+private final BenchmarkLab lab;
     private final int applications;
     private final String manifests;
     private final String federatedNamespace = "bench-" + ProcessHandle.current().pid();
     private final String directNamespace = federatedNamespace + "-direct";
 
-    RealPropagationBenchmark(BenchmarkLab lab, int objects) {
+    RealPropagationBenchmark(BenchmarkLab lab, boolean quick) { this.settleTime = Duration.ofSeconds(quick ? 2 : 30);
         this.lab = lab;
-        this.applications = objects / COLLECTIONS.size();
+        this.applications = (quick ? 20 : 500) / COLLECTIONS.size();
         this.manifests =
                 IntStream.range(0, applications)
                         .mapToObj(i -> APPLICATION.replace("NAME", "app-" + i))
                         .collect(Collectors.joining());
     }
 
-    List<ResultRow> measure() throws Exception {
+    void measure( Consumer<ResultRow> rows) throws Exception {
         lab.kubectl(BenchmarkLab.CONTROL, "create", "namespace", federatedNamespace);
         try {
             for (String member : BenchmarkLab.MEMBERS) {
@@ -95,16 +99,15 @@ final class RealPropagationBenchmark {
             double kubectlSeconds = secondsWithKubectl();
             double portolanSeconds = secondsWithPortolan();
             int objects = applications * COLLECTIONS.size();
-            return List.of(
-                    new ResultRow(
+            rows.accept(new ResultRow(
                             objects + " objects to 3 real members, from the start of kubectl apply",
                             portolanSeconds / kubectlSeconds,
                             "of kubectl's time",
                             new ResultRow.Goal.AtMost(0.5),
                             Optional.of(
                                     "kubectl apply --server-side to each in turn: %.1f s; Portolan: %.1f s"
-                                            .formatted(kubectlSeconds, portolanSeconds))),
-                    ResultRow.of(
+                                            .formatted(kubectlSeconds, portolanSeconds))));
+rows.accept(ResultRow.of(
                             "restart of the control node with those objects in place, counted by"
                                     + " the members",
                             writesAfterRestart(),
@@ -158,7 +161,7 @@ final class RealPropagationBenchmark {
                                             .count()));
                 }
             }
-            Thread.sleep(SETTLE_TIME);
+            Thread.sleep(settleTime);
             long start = System.nanoTime();
             apply(BenchmarkLab.CONTROL, federatedNamespace, manifests);
             for (Future<Long> arrived : arrivals) {
@@ -179,7 +182,7 @@ final class RealPropagationBenchmark {
     }
 
     private double writesAfterRestart() throws IOException, InterruptedException {
-        Thread.sleep(SETTLE_TIME);
+        Thread.sleep(settleTime);
         double before = countMemberWrites();
         if (before == 0) {
             throw new IllegalStateException(
@@ -200,7 +203,7 @@ final class RealPropagationBenchmark {
                     "--for=create",
                     "--timeout=2m");
         }
-        Thread.sleep(SETTLE_TIME);
+        Thread.sleep(settleTime);
         return countMemberWrites() - before;
     }
 

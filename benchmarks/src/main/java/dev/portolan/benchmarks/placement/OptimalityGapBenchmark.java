@@ -16,7 +16,7 @@ import java.util.List;
  */
 final class OptimalityGapBenchmark {
     private static final long REBALANCE_STEPS = 300_000;
-    private static final int QUICK_FEDERATIONS = 20;
+    private static final int QUICK_FEDERATIONS = 5;
 
     private final String stage;
     private final List<Double> gapPercents = new ArrayList<>();

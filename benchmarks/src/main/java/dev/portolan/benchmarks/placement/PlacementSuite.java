@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks.placement;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 
@@ -31,36 +34,34 @@ public final class PlacementSuite implements BenchmarkSuite {
     }
 
     @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         Map<Integer, Statistics> decisions = measureDecisions(quick);
-        List<ResultRow> rows = new ArrayList<>();
         String label =
                 "one decision, 1,000 clusters × 10 node shapes, spread + latency + storage, ";
-        rows.add(
+        rows.accept(
                 ResultRow.of(
                         label + "p50",
                         percentileMicros(decisions, 1_000, 50),
                         "µs",
                         new ResultRow.Goal.AtMost(GOAL_P50_MICROS)));
-        rows.add(
+        rows.accept(
                 ResultRow.of(
                         label + "p99",
                         percentileMicros(decisions, 1_000, 99),
                         "µs",
                         new ResultRow.Goal.AtMost(GOAL_P99_MICROS)));
-        rows.add(
+        rows.accept(
                 ResultRow.of(
-                        "one decision, 10,000 clusters beside 100, for each cluster",
+                        "decision time per cluster with 10,000 clusters, as a multiple of that with 100",
                         percentileMicros(decisions, 10_000, 50)
                                 / percentileMicros(decisions, 100, 50)
                                 / 100,
                         "x",
                         new ResultRow.Goal.AtMost(1)));
-        rows.add(BulkPlacementBenchmark.measure(quick));
-        rows.addAll(SchedulingLoopBenchmark.measure(quick));
-        rows.addAll(SchedulingLoopBenchmark.measureMemory(quick));
-        rows.addAll(OptimalityGapBenchmark.measure(quick));
-        return rows;
+        rows.accept(BulkPlacementBenchmark.measure(quick));
+        SchedulingLoopBenchmark.measure(quick, rows);
+        SchedulingLoopBenchmark.measureMemory(quick, rows);
+        OptimalityGapBenchmark.measure(quick).forEach(rows);
     }
 
     private static double percentileMicros(
@@ -74,9 +75,9 @@ public final class PlacementSuite implements BenchmarkSuite {
                 new OptionsBuilder()
                         .include(DecisionBenchmark.class.getName())
                         .forks(quick ? 0 : 2)
-                        .warmupIterations(quick ? 2 : 5)
+                        .warmupIterations(quick ? 1 : 5)
                         .warmupTime(TimeValue.seconds(1))
-                        .measurementIterations(quick ? 2 : 5)
+                        .measurementIterations(quick ? 1 : 5)
                         .measurementTime(TimeValue.seconds(1))
                         .verbosity(VerboseMode.SILENT)
                         .build();

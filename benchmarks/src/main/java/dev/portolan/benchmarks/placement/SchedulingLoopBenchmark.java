@@ -1,5 +1,9 @@
 package dev.portolan.benchmarks.placement;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+import dev.portolan.benchmarks.BenchmarkPoller;
+
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.grpc.GrpcApiServer;
@@ -131,12 +135,11 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         }
     }
 
-    static List<ResultRow> measure(boolean quick) throws Exception {
-        int workloads = quick ? 5_000 : 20_000;
-        List<ResultRow> rows = new ArrayList<>();
+    static void measure(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        int workloads = quick ? 2_000 : 20_000;
         try (SchedulingLoopBenchmark singleNode = new SchedulingLoopBenchmark(1, CLUSTERS)) {
             var _ = singleNode.placeAll(WARM_UP, workloads);
-            rows.add(
+            rows.accept(
                     ResultRow.of(
                             "placements decided and committed, one node",
                             singleNode.placeAll(SHOP, workloads),
@@ -145,7 +148,7 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         }
         try (SchedulingLoopBenchmark threeNodes = new SchedulingLoopBenchmark(3, CLUSTERS)) {
             var _ = threeNodes.placeAll(WARM_UP, workloads);
-            rows.add(
+            rows.accept(
                     ResultRow.of(
                             "placements decided and committed, three nodes on this machine",
                             threeNodes.placeAll(SHOP, workloads),
@@ -154,46 +157,43 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
         }
         try (SchedulingLoopBenchmark small = new SchedulingLoopBenchmark(1, CLUSTERS)) {
             var _ = small.placeAll(SHOP, 1_000);
-            rows.add(
+            rows.accept(
                     ResultRow.of(
-                            "1 of 100 clusters is lost: 1,000 workloads are decided again after",
+                            "the busiest of 100 clusters is lost, until its share of 1,000 workloads is placed elsewhere",
                             small.medianFailoverSeconds(),
                             "s",
                             new ResultRow.Goal.AtMost(1)));
-            rows.add(
+            rows.accept(
                     ResultRow.of(
                             "gRPC Place as a dry run, 100 clusters",
                             small.measureDryRunRate(quick),
                             "/s",
                             new ResultRow.Goal.AtLeast(5_000)));
         }
-        return rows;
     }
 
     /** Measures the heap that the scheduling loop retains in addition to the node's state. */
-    static List<ResultRow> measureMemory(boolean quick) throws Exception {
-        int workloads = quick ? 5_000 : 20_000;
-        List<ResultRow> rows = new ArrayList<>();
+    static void measureMemory(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        int workloads = quick ? 2_000 : 20_000;
         try (SchedulingLoopBenchmark manyWorkloads = new SchedulingLoopBenchmark(1, CLUSTERS)) {
             var _ = manyWorkloads.placeAll(SHOP, workloads);
-            rows.add(
+            rows.accept(
                     ResultRow.of(
-                            "heap that the placing loop takes for each workload",
+                            "heap that the scheduling loop takes for each workload",
                             manyWorkloads.stopLoopsAndMeasureHeap() / 1024.0 / workloads,
                             "KiB",
                             new ResultRow.Goal.AtMost(1)));
         }
         try (SchedulingLoopBenchmark manyClusters = new SchedulingLoopBenchmark(1, MANY_CLUSTERS)) {
             var _ = manyClusters.placeAll(SHOP, 1);
-            rows.add(
+            rows.accept(
                     ResultRow.of(
-                            "heap that the placing loop takes for each of %,d clusters"
+                            "heap that the scheduling loop takes for each of %,d clusters"
                                     .formatted(MANY_CLUSTERS),
                             manyClusters.stopLoopsAndMeasureHeap() / 1024.0 / MANY_CLUSTERS,
                             "KiB",
                             new ResultRow.Goal.AtMost(10)));
         }
-        return rows;
     }
 
     /**
@@ -318,8 +318,8 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
             try (GrpcCaller caller = new GrpcCaller(kubeconfig, server.port())) {
                 return LoadGenerator.measureThroughput(
                         64,
-                        Duration.ofSeconds(quick ? 20 : 40),
-                        Duration.ofSeconds(quick ? 5 : 10),
+                        Duration.ofSeconds(quick ? 4 : 40),
+                        Duration.ofSeconds(quick ? 2 : 10),
                         (worker, number) -> {
                             var _ =
                                     caller.call(
@@ -367,17 +367,9 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
     }
 
     private static void await(String description, BooleanSupplier condition) {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                throw new IllegalStateException(
-                        "timed out after one minute waiting for " + description);
-            }
-            LockSupport.parkNanos(20_000_000);
-        }
-    }
+        BenchmarkPoller.untilTrue(TIMEOUT, Duration.ofMillis(20), description, condition); }
 
-    private static String deployment(Namespace namespace, String name) {
+private static String deployment(Namespace namespace, String name) {
         return """
         {"apiVersion": "apps/v1", "kind": "Deployment",
          "metadata": {"name": "%1$s", "namespace": "%2$s", "labels": {"app": "%1$s"}},

@@ -1,5 +1,8 @@
 package dev.portolan.benchmarks.volumes;
 
+import dev.portolan.benchmarks.BenchmarkTool;
+import java.util.function.Consumer;
+
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -49,12 +52,10 @@ public final class VolumesSuite implements BenchmarkSuite {
     }
 
     @Override
-    public List<ResultRow> run(boolean quick) throws Exception {
-        List<ResultRow> rows = new ArrayList<>();
-        rows.addAll(measureDatabase(quick ? 40 : 200, 20));
-        rows.addAll(measureIncrementalCopy(quick ? 128 : 1024));
-        rows.addAll(measureSmallFiles(quick ? 1_000 : 10_000));
-        return rows;
+    public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
+        measureDatabase(quick ? 40 : 200, 20).forEach(rows);
+        measureIncrementalCopy(quick ? 128 : 1024).forEach(rows);
+        measureSmallFiles(quick ? 1_000 : 10_000).forEach(rows);
     }
 
     private static List<ResultRow> measureDatabase(int mebibytes, int files) throws Exception {
@@ -70,7 +71,7 @@ public final class VolumesSuite implements BenchmarkSuite {
                             "MiB/s",
                             new ResultRow.Goal.AtLeast(100)),
                     ResultRow.of(
-                            "sent after 1 % of all pages changed, beside what changed",
+                            "sent after 1 % of all pages changed, relative to the changed bytes",
                             (double) second.transfer().bytesOnWire() / changedBytes,
                             "times",
                             new ResultRow.Goal.AtMost(1.1)));
@@ -91,12 +92,12 @@ public final class VolumesSuite implements BenchmarkSuite {
                             "MiB",
                             new ResultRow.Goal.AtMost(1.1 * mebibytes / 100)),
                     ResultRow.of(
-                            label + "writers held up by the cut",
+                            label + "writers paused by the snapshot",
                             second.frozenSeconds(),
                             "s",
                             new ResultRow.Goal.AtMost(mebibytes / 400.0)),
                     ResultRow.of(
-                            label + "from the cut to a durable copy",
+                            label + "from the snapshot to a durable copy",
                             second.snapshotSeconds() + second.transferSeconds(),
                             "s",
                             new ResultRow.Goal.AtMost(mebibytes / 100.0)));
@@ -109,7 +110,7 @@ public final class VolumesSuite implements BenchmarkSuite {
             CopyResult first = pair.replicate(1);
             return List.of(
                     ResultRow.of(
-                            "%d files of 4 KiB: from the cut to a durable copy".formatted(files),
+                            "%d files of 4 KiB: from the snapshot to a durable copy".formatted(files),
                             files / (first.snapshotSeconds() + first.transferSeconds()),
                             "files/s",
                             new ResultRow.Goal.AtLeast(1_000)));

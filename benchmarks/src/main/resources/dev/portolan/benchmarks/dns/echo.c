@@ -1,6 +1,6 @@
 /*
- * What UDP costs on this machine when nothing is done with it: packets are taken in and sent back in
- * batches, marked as replies with one answer. Argument: a port on loopback. It ends by itself.
+ * A UDP echo server that shows the cost of the kernel alone. It receives and sends in batches, and marks
+ * each packet as a DNS response with one answer. Argument: a loopback port. It exits after an hour.
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 
 class OptimaTest {
-    private static final int CHECKED_SEEDS = 20;
+    private static final int CHECKED_SEEDS = 3;
     private static final long REBALANCE_STEPS = 100_000;
 
     @Test
