@@ -132,7 +132,8 @@ public final class LoadGenerator {
         return new Result(latencyNanos.size() / seconds, latencyNanos.stream().sorted().toList());
     }
 
-    private static void sleepUntil(long due) {
+    /** Parks the thread until a {@link System#nanoTime} value. */
+public static void sleepUntil(long due) {
         for (long remainingNanos = due - System.nanoTime();
                 remainingNanos > 0;
                 remainingNanos = due - System.nanoTime()) {

@@ -1,12 +1,12 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,48 +33,36 @@ final class EndpointChurn {
 
     /** Starts a daemon thread that writes to the store whenever the file exists. */
     static void runWhileFileExists(Path file, InMemoryStore store) {
-        Thread.ofPlatform()
-                .name("changes")
-                .daemon()
-                .start(() -> {
-                    while (true) {
-                        if (Files.exists(file)) {
-                            runForOneSecond(store);
-                        } else {
-                            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-                        }
-                    }
-                });
-    }
+        Thread.ofPlatform().name("changes").daemon().start(() -> run(file, store));
+}
 
-    /** Performs one second of evenly spaced writes. */
-    private static void runForOneSecond(InMemoryStore store) {
-        long start = System.nanoTime();
-        for (long number = 0; number < PER_SECOND; number++) {
-            long due = start + number * SECOND.toNanos() / PER_SECOND;
-            for (long remainingNanos = due - System.nanoTime();
-                    remainingNanos > 0;
-                    remainingNanos = due - System.nanoTime()) {
-                LockSupport.parkNanos(remainingNanos);
-            }
-            change(store, number);
-        }
-    }
+private static void run(Path file, InMemoryStore store) {
+long dueNanos = System.nanoTime();
+for (long number = 0; ; number++) {
+while (number % PROBE_EVERY == 0 && !Files.exists(file)) {
+LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+dueNanos = System.nanoTime();
+}
+dueNanos += SECOND.toNanos() / PER_SECOND;
+LoadGenerator.sleepUntil(dueNanos);
+store.write(change(number));
+}
+}
 
-    private static void change(InMemoryStore store, long number) {
-        boolean isProbe = number % PROBE_EVERY == 0;
-        String service =
-                isProbe
-                        ? PROBE_SERVICE
-                        : SyntheticServices.serviceName(
-                                (int) (1 + number % (SyntheticServices.SERVICES - 1)));
-        ResourceKey key =
+/**
+ * Returns the write with a sequence number. Successive passes over the services add and remove an endpoint, so that no write is a no-op.
+ */
+static Write.Update change(long number) {
+boolean isProbe = number % PROBE_EVERY == 0;
+long position = number - Math.ceilDiv(number, PROBE_EVERY);
+int services = SyntheticServices.SERVICES - 1;
+String service = isProbe ? PROBE_SERVICE : SyntheticServices.serviceName((int) (1 + position % services));
+ResourceKey key =
                 new ResourceKey(
                         ResourceType.MEMBER_SERVICES, new Namespace("bench"), service + ".m0");
         String secondEndpoint =
-                number / 2 % 2 == 0 ? "" : ", {\"address\": \"10.140.0.2\", \"ready\": true}";
-        store.write(
-                new Write.Update(
+                position / services % 2 == 1 ? "" : ", {\"address\": \"10.140.0.2\", \"ready\": true}";
+        return new Write.Update(
                         key,
                         Document.parse(
                                 """
@@ -90,7 +78,7 @@ final class EndpointChurn {
                                                 service,
                                                 isProbe ? addressOf(nowTicks()) : "127.20.0.10",
                                                 secondEndpoint)),
-                        Optional.empty()));
+                        Optional.empty());
     }
 
     /**
