@@ -67,12 +67,10 @@ public final class ApiChaos implements Callable<Integer> {
         var file = new FuzzResults(run.results(), "inputs", "covered edges", "seconds");
         Set<Long> passedSeeds = run.resumes() ? file.passedSeeds() : Set.of();
         String commit = GitCommit.describe();
-        for (long seed = 1; (seed - 1) * INPUTS_PER_SEED < inputs && !run.isOutOfTime(); seed++) {
-            if (!passedSeeds.contains(seed) && !runSeed(seed, file, commit)) {
+        for (long seed = 1; (seed - 1) * INPUTS_PER_SEED < inputs ; seed++) {
+            if (!passedSeeds.contains(seed) && run.tryStartSeed() && !runSeed(seed, file, commit)) {
                 return 1;
-            }
-        }
-        return 0;
+            } } return run.finish(spec.commandLine().getOut(), 0);
     }
 
     /** Fuzzes with one seed, records the result, and returns true if there was no finding. */

@@ -134,13 +134,12 @@ public final class ControlChaos implements Callable<Integer> {
             out.println("skipping rounds with disk or clock faults: they need Linux and gcc");
         }
         RoundResultsFile file = new RoundResultsFile(run.results());
-        Set<Long> recordedSeeds = run.resumes() ? file.seeds(engine) : Set.of();
         String commit = GitCommit.describe();
         List<Future<Boolean>> futures = new ArrayList<>();
         try (ExecutorService executor = Executors.newFixedThreadPool(parallel)) {
             for (long roundSeed : seeds()) {
                 FaultKind faultKind = kindForSeed(roundSeed);
-                if (recordedSeeds.contains(roundSeed) || !faultKind.isSupportedBy(engine)) {
+                if ((run.resumes() && file.hasPassed(engine, faultKind, roundSeed)) || !faultKind.isSupportedBy(engine)) {
                     continue;
                 }
                 if (faultKind.needsPreloadLibrary() && library.isEmpty()) {
@@ -148,7 +147,7 @@ public final class ControlChaos implements Callable<Integer> {
                 }
                 futures.add(
                         executor.submit(() -> {
-                            if (run.isOutOfTime()) {
+                            if (!run.tryStartSeed()) {
                                 return true;
                             }
                             RoundResult result = run(faultKind, roundSeed, library);
@@ -163,8 +162,7 @@ public final class ControlChaos implements Callable<Integer> {
             failedRounds += round.get() ? 0 : 1;
         }
         out.println(failedRounds == 0 ? "no anomalies" : failedRounds + " rounds with anomalies");
-        out.flush();
-        return failedRounds == 0 ? 0 : 1;
+        return run.finish(out, failedRounds);
     }
 
     private List<Long> seeds() {

@@ -1,5 +1,8 @@
 package dev.portolan.chaos.control;
 
+import dev.portolan.chaos.fuzz.TsvFile;
+import java.util.List;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -22,7 +25,7 @@ import java.util.concurrent.Callable;
                 "Run three control nodes under a steady load; exit code 1 if a node's resource"
                         + " usage grows.")
 public final class ControlSoak implements Callable<Integer> {
-    private static final String HEADER = "outcome\tminutes\twritten\tfailed\tcommit\tdetails\n";
+    private static final String HEADER = "outcome\tminutes\twritten\tfailed\tcommit\tdetails";
 
     @Spec private CommandSpec spec;
 
@@ -61,28 +64,10 @@ public final class ControlSoak implements Callable<Integer> {
 
     private void appendResult(SoakRun.Outcome outcome, boolean passed)
             throws IOException, InterruptedException {
-        if (results.getParent() != null) {
-            Files.createDirectories(results.getParent());
-        }
-        if (!Files.exists(results)) {
-            Files.writeString(results, HEADER);
-        }
-        Files.writeString(
-                results,
-                "%s\t%d\t%d\t%d\t%s\t%s%n"
-                        .formatted(
-                                passed ? "ok" : "ANOMALY",
-                                minutes,
-                                outcome.written(),
-                                outcome.failed(),
-                                GitCommit.describe(),
-                                passed
-                                        ? outcome.finalUsage()
-                                        : String.join("; ", outcome.violations())),
-                StandardOpenOption.APPEND);
-    }
+        String details = passed ? outcome.finalUsage() : String.join("; ", outcome.violations());
+new TsvFile(results, HEADER).append(List.of(passed ? "ok" : "ANOMALY", minutes, outcome.written(), outcome.failed(), GitCommit.describe(), details)); }
 
-    private static void print(PrintWriter out, String line) {
+private static void print(PrintWriter out, String line) {
         out.println(line);
         out.flush();
     }

@@ -1,7 +1,7 @@
 package dev.portolan.chaos.control;
 
+import dev.portolan.chaos.fuzz.TsvFile;
 import dev.portolan.control.engines.LogEngine;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,64 +18,22 @@ final class RoundResultsFile {
     /** The index of the engine column. Older rows lack the column; they ran on Atomix. */
     private static final int ENGINE_COLUMN = 8;
 
-    private final Path file;
+    private final TsvFile file;
 
-    RoundResultsFile(Path file) {
-        this.file = file;
-    }
+RoundResultsFile(Path file) { this.file = new TsvFile(file, HEADER); }
 
-    /** Returns the seeds of all recorded rounds on an engine, whether they passed or not. */
-    synchronized Set<Long> seeds(LogEngine engine) throws IOException {
-        Set<Long> seeds = new HashSet<>();
-        if (Files.exists(file)) {
-            for (String line : Files.readAllLines(file)) {
-                List<String> fields = List.of(line.split("\t"));
-                if (fields.size() > 1 && !fields.get(1).equals("seed")) {
-                    String rowEngine =
-                            fields.size() > ENGINE_COLUMN
-                                    ? fields.get(ENGINE_COLUMN)
-                                    : LogEngine.ATOMIX.toString();
-                    if (rowEngine.equals(engine.toString())) {
-                        seeds.add(Long.parseLong(fields.get(1)));
-                    }
-                }
-            }
-        }
-        return seeds;
-    }
+/** Returns true if the latest recorded round with this engine, fault and seed passed. */
+synchronized boolean hasPassed(LogEngine engine, FaultKind kind, long seed) throws IOException {
+for (List<String> row : file.rows().reversed()) {
+String rowEngine = row.size() > ENGINE_COLUMN ? row.get(ENGINE_COLUMN) : LogEngine.ATOMIX.toString();
+if (rowEngine.equals(engine.toString()) && row.get(0).equals(kind.toString()) && Long.parseLong(row.get(1)) == seed) {
+return row.get(2).equals("ok");
+}}
+return false;
+}
 
-    synchronized void append(RoundResult result, String commit) throws IOException {
-        writeHeader();
-        String details = String.join("; ", result.passed() ? result.events() : result.anomalies());
-        Files.writeString(
-                file,
-                "%s\t%d\t%s\t%d\t%d\t%d\t%s\t%s\t%s%n"
-                        .formatted(
-                                result.kind(),
-                                result.seed(),
-                                result.passed() ? "ok" : "ANOMALY",
-                                result.acknowledgedWrites(),
-                                result.operations(),
-                                result.duration().toSeconds(),
-                                commit,
-                                details.replaceAll("\\s+", " "),
-                                result.engine()),
-                StandardOpenOption.APPEND);
-    }
-
-    /** Creates the file with its header, or updates the header of an older file. */
-    private void writeHeader() throws IOException {
-        if (file.getParent() != null) {
-            Files.createDirectories(file.getParent());
-        }
-        if (!Files.exists(file)) {
-            Files.writeString(file, HEADER + "\n");
-            return;
-        }
-        List<String> lines = Files.readAllLines(file);
-        if (!lines.getFirst().equals(HEADER)) {
-            lines.set(0, HEADER);
-            Files.write(file, lines);
-        }
-    }
+synchronized void append(RoundResult result, String commit) throws IOException {
+file.append(List.of(result.kind(), result.seed(), result.passed() ? "ok" : "ANOMALY", result.acknowledgedWrites(), result.operations(), result.duration().toSeconds(), commit,
+String.join("; ", result.passed() ? result.events() : result.anomalies()), result.engine()));
+}
 }

@@ -60,7 +60,7 @@ public final class DnsChaos implements Callable<Integer> {
         int failedSeeds = 0;
         try (FuzzedServer server = FuzzedServer.start(directory)) {
             for (long roundSeed : seeds()) {
-                if (passedSeeds.contains(roundSeed) || run.isOutOfTime()) {
+                if (passedSeeds.contains(roundSeed) || !run.tryStartSeed()) {
                     continue;
                 }
                 long startNanos = System.nanoTime();
@@ -80,8 +80,7 @@ public final class DnsChaos implements Callable<Integer> {
             }
         }
         out.println(failedSeeds == 0 ? "no findings" : failedSeeds + " seeds with findings");
-        out.flush();
-        return failedSeeds == 0 ? 0 : 1;
+        return run.finish(out, failedSeeds);
     }
 
     private List<Long> seeds() {

@@ -1,5 +1,9 @@
 package dev.portolan.chaos.fuzz;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.ArrayList;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +16,7 @@ import java.util.stream.LongStream;
 
 /** A TSV file with one row per fuzzing seed, to which later runs append. */
 public final class FuzzResults {
-    private final Path file;
-    private final String header;
+    private final TsvFile file;
 
     /**
      * Creates a handle without touching the file.
@@ -21,44 +24,22 @@ public final class FuzzResults {
      * @param columns the names of the fuzzer's own numeric columns
      */
     public FuzzResults(Path file, String... columns) {
-        this.file = file;
-        this.header = "seed\toutcome\t" + String.join("\t", columns) + "\tcommit\tfindings\n";
-    }
+        this.file = new TsvFile(file, "seed\toutcome\t" + String.join("\t", columns) + "\tcommit\tfindings"); }
 
-    /** Returns the seeds that ended without a finding. */
-    public Set<Long> passedSeeds() throws IOException {
-        Set<Long> seeds = new HashSet<>();
-        if (Files.exists(file)) {
-            for (String line : Files.readAllLines(file)) {
-                String[] fields = line.split("\t", -1);
-                if (fields.length > 1 && fields[1].equals("ok")) {
-                    seeds.add(Long.parseLong(fields[0]));
-                }
-            }
-        }
-        return seeds;
-    }
+/** Returns the seeds whose latest run ended without a finding. */
+public Set<Long> passedSeeds() throws IOException {
+Map<Long, String> outcomes = new HashMap<>();
+file.rows().forEach(row -> outcomes.put(Long.parseLong(row.get(0)), row.get(1)));
+outcomes.values().retainAll(Set.of("ok"));
+return outcomes.keySet();
+}
 
-    /** Appends a row, with one value for each numeric column. */
+/** Appends a row, with one value for each numeric column. */
     public void append(long seed, String commit, List<String> findings, long... values)
             throws IOException {
-        if (file.getParent() != null) {
-            Files.createDirectories(file.getParent());
-        }
-        if (!Files.exists(file)) {
-            Files.writeString(file, header);
-        }
-        Files.writeString(
-                file,
-                "%d\t%s\t%s\t%s\t%s%n"
-                        .formatted(
-                                seed,
-                                findings.isEmpty() ? "ok" : "BROKEN",
-                                LongStream.of(values)
-                                        .mapToObj(Long::toString)
-                                        .collect(Collectors.joining("\t")),
-                                commit,
-                                String.join("; ", findings).replaceAll("\\s+", " ")),
-                StandardOpenOption.APPEND);
-    }
+        List<Object> row = new ArrayList<>(List.of(seed, findings.isEmpty() ? "ok" : "BROKEN"));
+LongStream.of(values).forEach(row::add);
+row.add(commit);
+row.add(String.join("; ", findings));
+file.append(row); }
 }
