@@ -1,5 +1,9 @@
 package dev.portolan.chaos.control;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import java.util.Objects;
+
 import dev.portolan.chaos.control.process.ControlProcess;
 import dev.portolan.chaos.disk.FaultyDisk;
 import dev.portolan.chaos.disk.PreloadLibrary;
@@ -122,11 +126,11 @@ final class ChaosCluster implements AutoCloseable {
     }
 
     ChaosNodeProcess process(int node) {
-        return getRequired(processes, node);
+        return Objects.requireNonNull(processes.get(node));
     }
 
     FaultyDisk disk(int node) {
-        return getRequired(disks, node);
+        return Objects.requireNonNull(disks.get(node));
     }
 
     boolean hasFaultyDisks() {
@@ -158,7 +162,7 @@ final class ChaosCluster implements AutoCloseable {
     /** Deletes a node's data without changing the membership. The node must not be running. */
     void wipe(int node) throws IOException {
         Files.createDirectories(dataDirectory(node));
-        DirectoryTrees.clear(dataDirectory(node));
+        MoreFiles.deleteDirectoryContents(dataDirectory(node), RecursiveDeleteOption.ALLOW_INSECURE);
     }
 
     /** Wipes a node and makes its later starts wait to be added to the cluster. */
@@ -294,11 +298,4 @@ final class ChaosCluster implements AutoCloseable {
         return address.host() + ":" + address.port();
     }
 
-    private static <V> V getRequired(Map<Integer, V> map, int node) {
-        V value = map.get(node);
-        if (value == null) {
-            throw new IllegalArgumentException("no such process or faulty disk for node " + node);
-        }
-        return value;
     }
-}

@@ -104,11 +104,8 @@ public final class ChaosRound {
                                 .findAnomalies());
             } catch (ClusterStuckException e) {
                 anomalies.add("stuck: " + e.getMessage());
-                workload.stop();
             } catch (IOException e) {
-                anomalies.add("the round was aborted: " + e);
-                workload.stop();
-            }
+                anomalies.add("the round was aborted: " + e); } finally { workload.stop(); }
         }
         int operations =
                 history.registers().values().stream().mapToInt(List::size).sum()

@@ -78,10 +78,10 @@ final class ClientWorkload {
 
     /**
      * Stops the clients after their current operation, then reads every register and list once
-     * more.
+     * more. Later calls do nothing.
      */
     void stop() throws InterruptedException {
-        stopped = true;
+        if (stopped) { return; } stopped = true;
         for (Thread thread : threads) {
             if (!thread.join(STOP_TIMEOUT)) {
                 throw new IllegalStateException("a client did not stop in time");

@@ -1,5 +1,8 @@
 package dev.portolan.chaos.control;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +16,7 @@ public final class DirectoryTrees {
 
     public static void delete(Path directory) throws IOException {
         if (Files.exists(directory)) {
-            clear(directory);
-            Files.delete(directory);
+            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
         }
     }
 
@@ -28,14 +30,4 @@ public final class DirectoryTrees {
         }
     }
 
-    /** Deletes a directory's contents but keeps the directory. */
-    static void clear(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                if (!file.equals(directory)) {
-                    Files.delete(file);
-                }
-            }
-        }
     }
-}

@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import java.util.Objects;
+
 import static dev.portolan.chaos.control.ChaosCluster.ALL_NODES;
 
 import java.io.IOException;
@@ -59,18 +61,18 @@ final class ProxyNetwork implements ChaosNetwork {
 
     @Override
     public Address raftAddress(int node) {
-        return new Address(LOOPBACK, getRequired(raftPorts, node));
+        return new Address(LOOPBACK, Objects.requireNonNull(raftPorts.get(node)));
     }
 
     @Override
     public Address peerAddress(int from, int to) {
         return new Address(
-                LOOPBACK, getRequired(listeners, new Direction(from, to)).getLocalPort());
+                LOOPBACK, Objects.requireNonNull(listeners.get(new Direction(from, to))).getLocalPort());
     }
 
     @Override
     public Address clientAddress(int node) {
-        return new Address(LOOPBACK, getRequired(clientPorts, node));
+        return new Address(LOOPBACK, Objects.requireNonNull(clientPorts.get(node)));
     }
 
     @Override
@@ -119,27 +121,25 @@ final class ProxyNetwork implements ChaosNetwork {
     private void proxy(Socket inbound, Direction direction) {
         Direction reverse = new Direction(direction.to(), direction.from());
         openSockets.add(inbound);
-        try (inbound;
-                Socket outbound = new Socket()) {
+        Socket outbound = new Socket(); try (inbound; outbound) {
             openSockets.add(outbound);
             awaitUnblocked(List.of(direction, reverse));
             outbound.connect(
                     new InetSocketAddress(
                             InetAddress.getLoopbackAddress(),
-                            getRequired(raftPorts, direction.to())),
+                            Objects.requireNonNull(raftPorts.get(direction.to()))),
                     CONNECT_TIMEOUT_MILLIS);
             inbound.setTcpNoDelay(true);
             outbound.setTcpNoDelay(true);
             Thread replies = Thread.ofVirtual().start(() -> forward(outbound, inbound, reverse));
             forward(inbound, outbound, direction);
             replies.join();
-            openSockets.remove(outbound);
         } catch (IOException e) {
             // The target is down or one side has closed. The other side sees its connection close.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            openSockets.remove(inbound);
+            openSockets.remove(inbound); openSockets.remove(outbound);
         }
     }
 
@@ -182,11 +182,4 @@ final class ProxyNetwork implements ChaosNetwork {
         }
     }
 
-    private static <K, V> V getRequired(Map<K, V> map, K key) {
-        V value = map.get(key);
-        if (value == null) {
-            throw new IllegalArgumentException("unknown node or direction: " + key);
-        }
-        return value;
     }
-}

@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import java.util.concurrent.locks.LockSupport;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,8 +69,7 @@ final class SteadyLoad {
                     Thread.sleep(Duration.ofNanos(Math.max(0, nextWriteNanos - System.nanoTime())));
                 }
             } catch (IOException e) {
-                failed.incrementAndGet();
-                count++;
+                failed.incrementAndGet(); count++; LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;

@@ -1,5 +1,8 @@
 package dev.portolan.chaos.disk;
 
+import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.io.MoreFiles;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -19,7 +22,7 @@ import java.util.stream.Stream;
 final class DirectoryRollback {
     private final Path directory;
     private final Path retainedDirectory;
-    private Map<Long, Path> byInode;
+    private final Map<Long, Path> byInode;
 
     /**
      * Indexes the data directory by inode.
@@ -79,7 +82,8 @@ final class DirectoryRollback {
         }
         if (remove.isDirectory()) {
             Files.createDirectory(file);
-            byInode.put(inode(file), file);
+            // Older records refer to the directory by the inode that it had then.
+byInode.put(remove.inode(), file);
         } else {
             Files.createLink(file, retainedDirectory.resolve(Long.toString(remove.inode())));
         }
@@ -92,30 +96,24 @@ final class DirectoryRollback {
             return;
         }
         Path to = toParent.resolve(rename.to());
-        if (!Files.exists(to, LinkOption.NOFOLLOW_LINKS) || inode(to) != rename.inode()) {
+        if (!Files.exists(to, LinkOption.NOFOLLOW_LINKS) || !hasRecordedInode(to, rename.inode())) {
             return;
         }
-        Files.move(to, fromParent.resolve(rename.from()));
+        Path from = Files.move(to, fromParent.resolve(rename.from()));
         if (rename.replacedInode() != 0) {
             Files.createLink(to, retainedDirectory.resolve(Long.toString(rename.replacedInode())));
         }
-        if (Files.isDirectory(fromParent.resolve(rename.from()))) {
-            byInode = indexByInode();
-        }
-    }
+        byInode.replaceAll((_, path) -> path.startsWith(to) ? from.resolve(to.relativize(path)) : path);
+}
 
-    static void deleteTree(Path root) throws IOException {
-        if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
+private boolean hasRecordedInode(Path path, long recorded) throws IOException {
+return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) ? path.equals(byInode.get(recorded)) : inode(path) == recorded;
+}
 
-    private Map<Long, Path> indexByInode() throws IOException {
+static void deleteTree(Path root) throws IOException {
+        if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) { MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE); } }
+
+private Map<Long, Path> indexByInode() throws IOException {
         Map<Long, Path> paths = new HashMap<>();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {

@@ -20,10 +20,6 @@ final class FaultTrigger {
         disabled = true;
     }
 
-    boolean isDisabled() {
-        return disabled;
-    }
-
     /** Returns true with probability {@code 1 / oneIn} if this kind of fault is enabled. */
     boolean fires(SimulatedFault kind, int oneIn) {
         return !disabled && faults.contains(kind) && random.nextInt(oneIn) == 0;

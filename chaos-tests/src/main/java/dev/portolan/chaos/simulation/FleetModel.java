@@ -76,10 +76,6 @@ final class FleetModel {
         return List.copyOf(members.values());
     }
 
-    Optional<MemberModel> find(ClusterName name) {
-        return Optional.ofNullable(members.get(name));
-    }
-
     void join(MemberModel member) {
         members.put(member.name, member);
         writeSpec(member);
