@@ -120,14 +120,14 @@ static int real_open(const char *path, int flags, mode_t mode) {
 static ino_t inodes[INODES];
 static int inode_count;
 
-static int known(ino_t ino) {
+static int is_tracked_inode(ino_t ino) {
     for (size_t i = ino % INODES; inodes[i]; i = (i + 1) % INODES)
         if (inodes[i] == ino) return 1;
     return 0;
 }
 
-static void know(ino_t ino) {
-    if (known(ino)) return;
+static void track_inode(ino_t ino) {
+    if (is_tracked_inode(ino)) return;
     if (++inode_count > INODES / 2) {
         errno = ENOMEM;
         die("more files than expected");
@@ -175,11 +175,11 @@ static size_t without_zeros(const char *bytes, size_t n) {
 /* Reads up to n bytes into a buffer that the caller frees. *length excludes trailing zeros. */
 static char *content(int fd, off_t from, size_t n, size_t *length) {
     char *bytes = malloc(n > 0 ? n : 1);
-    if (!bytes) die("no memory");
+    if (!bytes) die("out of memory");
     ssize_t got = 0;
     while ((size_t)got < n) {
         ssize_t now = pread(fd, bytes + got, n - (size_t)got, from + got);
-        if (now < 0) die("what a write replaces cannot be read");
+        if (now < 0) die("cannot read the bytes to be overwritten");
         if (now == 0) break;
         got += now;
     }
@@ -193,7 +193,7 @@ static int readable(int fd, int flags) {
     char self[64];
     snprintf(self, sizeof self, "/proc/self/fd/%d", fd);
     int other = real_open(self, O_RDONLY | O_CLOEXEC, 0);
-    if (other < 0) die("what a write replaces cannot be opened");
+    if (other < 0) die("cannot reopen the file for reading");
     return other;
 }
 
@@ -262,7 +262,7 @@ static int active(void) {
 
 /* Stores the absolute path in full and returns true if it is under POWERCUT_DIR. Symbolic links
    are not resolved, so the process must reach the directory by its real path. */
-static int below(int dirfd, const char *path, char *full) {
+static int in_data_dir(int dirfd, const char *path, char *full) {
     if (!active() || !path || !*path) return 0;
     if (path[0] == '/') {
         if (strlen(path) >= PATH_MAX) return 0;
@@ -301,11 +301,11 @@ static uint64_t parent(const char *full, const char **name) {
 }
 
 /* Hard-links a file into POWERCUT_SIDE/kept, so that its removal can be undone. */
-static void keep(const char *full, ino_t ino) {
+static void retain_link(const char *full, ino_t ino) {
     char path[PATH_MAX + 32];
     snprintf(path, sizeof path, "%s/%llu", kept, (unsigned long long)ino);
     if (syscall(SYS_linkat, AT_FDCWD, full, AT_FDCWD, path, 0) != 0 && errno != EEXIST)
-        die("a file that is removed cannot be kept");
+        die("cannot retain a link to a removed file");
 }
 
 static int full_disk(void) {
@@ -316,7 +316,7 @@ static int full_disk(void) {
 
 /* ---- open ---- */
 
-static int open_below(const char *full, int flags, mode_t mode) {
+static int open_in_data_dir(const char *full, int flags, mode_t mode) {
     struct stat before;
     const char *name;
     uint64_t at = 0;
@@ -334,7 +334,7 @@ static int open_below(const char *full, int flags, mode_t mode) {
     } else if (exists && S_ISREG(before.st_mode) && (flags & O_TRUNC)
                && (flags & O_ACCMODE) != O_RDONLY && before.st_size > 0) {
         int fd = real_open(full, O_RDONLY | O_CLOEXEC, 0);
-        if (fd < 0) die("what is truncated cannot be opened");
+        if (fd < 0) die("cannot open the file to be truncated");
         log_old(RESIZE, fd, O_RDONLY, &before, 0, (size_t)before.st_size, 0,
                 (uint64_t)before.st_size, 0);
         syscall(SYS_close, fd);
@@ -342,7 +342,7 @@ static int open_below(const char *full, int flags, mode_t mode) {
     int fd = real_open(full, flags, mode);
     int error = errno;
     if (fd < 0 && created) append(CANCEL, 0, at, 0, 0, NULL, 0);
-    if (fd >= 0 && fstat(fd, &before) == 0 && before.st_dev == device) know(before.st_ino);
+    if (fd >= 0 && fstat(fd, &before) == 0 && before.st_dev == device) track_inode(before.st_ino);
     pthread_mutex_unlock(&mutex);
     errno = error;
     return fd;
@@ -350,7 +350,7 @@ static int open_below(const char *full, int flags, mode_t mode) {
 
 static int open_any(int dirfd, const char *path, int flags, mode_t mode) {
     char full[PATH_MAX];
-    if (below(dirfd, path, full)) return open_below(full, flags, mode);
+    if (in_data_dir(dirfd, path, full)) return open_in_data_dir(full, flags, mode);
     return (int)syscall(SYS_openat, dirfd, path, flags, mode);
 }
 
@@ -394,11 +394,11 @@ int creat64(const char *path, mode_t mode) {
 /* ---- write ---- */
 
 /* Returns true if fd is a tracked file or directory, and fills in *stat. */
-static int is_ours(int fd, struct stat *stat) {
+static int is_tracked_fd(int fd, struct stat *stat) {
     if (!active() || fstat(fd, stat) != 0 || stat->st_dev != device) return 0;
     if (!S_ISREG(stat->st_mode) && !S_ISDIR(stat->st_mode)) return 0;
     pthread_mutex_lock(&mutex);
-    int ours = known(stat->st_ino);
+    int ours = is_tracked_inode(stat->st_ino);
     pthread_mutex_unlock(&mutex);
     return ours;
 }
@@ -411,7 +411,7 @@ static ssize_t writev_real(int fd, const struct iovec *parts, int count, off_t a
 
 static ssize_t write_any(int fd, const struct iovec *parts, int count, off_t at, int positioned) {
     struct stat before;
-    if (!is_ours(fd, &before)) return writev_real(fd, parts, count, at, positioned);
+    if (!is_tracked_fd(fd, &before)) return writev_real(fd, parts, count, at, positioned);
     size_t n = 0;
     for (int i = 0; i < count; i++) n += parts[i].iov_len;
     pthread_mutex_lock(&mutex);
@@ -463,7 +463,7 @@ ssize_t pwritev64(int fd, const struct iovec *parts, int count, off64_t at) {
 /* These calls fail on tracked files, so that callers fall back to write. */
 ssize_t copy_file_range(int in, off64_t *in_at, int out, off64_t *out_at, size_t n, unsigned flags) {
     struct stat stat;
-    if (is_ours(out, &stat)) {
+    if (is_tracked_fd(out, &stat)) {
         errno = ENOSYS;
         return -1;
     }
@@ -475,7 +475,7 @@ extern ssize_t sendfile64(int, int, off64_t *, size_t);
 
 ssize_t sendfile(int out, int in, off_t *at, size_t n) {
     struct stat stat;
-    if (is_ours(out, &stat)) {
+    if (is_tracked_fd(out, &stat)) {
         errno = EINVAL;
         return -1;
     }
@@ -489,7 +489,7 @@ ssize_t sendfile64(int out, int in, off64_t *at, size_t n) { return sendfile(out
 static int resize(int fd, off_t size, int (*change)(int, int, off_t, off_t), int mode, off_t offset,
                   off_t length) {
     struct stat before;
-    if (!is_ours(fd, &before)) return change(fd, mode, offset, length);
+    if (!is_tracked_fd(fd, &before)) return change(fd, mode, offset, length);
     pthread_mutex_lock(&mutex);
     fstat(fd, &before);
     if (size > before.st_size && full_disk()) {
@@ -537,7 +537,7 @@ int truncate64(const char *path, off64_t size) { return truncate(path, size); }
 
 int fallocate(int fd, int mode, off_t offset, off_t length) {
     struct stat stat;
-    if (mode != 0 && is_ours(fd, &stat)) {
+    if (mode != 0 && is_tracked_fd(fd, &stat)) {
         errno = EOPNOTSUPP;
         return -1;
     }
@@ -581,7 +581,7 @@ static void log_mapped(const struct map *map, const char *from, const char *to,
 
 void *mmap(void *address, size_t length, int prot, int flags, int fd, off_t offset) {
     struct stat stat;
-    int mine = fd >= 0 && (flags & MAP_SHARED) && (prot & PROT_WRITE) && is_ours(fd, &stat);
+    int mine = fd >= 0 && (flags & MAP_SHARED) && (prot & PROT_WRITE) && is_tracked_fd(fd, &stat);
     void *mapped = (void *)syscall(SYS_mmap, address, length, prot, flags, fd, offset);
     if (mine && mapped != MAP_FAILED) {
         pthread_mutex_lock(&mutex);
@@ -616,7 +616,7 @@ int munmap(void *address, size_t length) {
 /* ---- sync ---- */
 
 /* Applies sync faults. Returns true if the real sync should run; otherwise sets its *result. */
-static int disk_obeys(uint64_t ino, int *result) {
+static int should_sync(uint64_t ino, int *result) {
     __atomic_add_fetch(&faults[SYNCS], 1, __ATOMIC_RELAXED);
     if (faults[SYNC_MICROS]) usleep((useconds_t)faults[SYNC_MICROS]);
     if (faults[SYNC_ERRNO]) {
@@ -634,8 +634,8 @@ static int disk_obeys(uint64_t ino, int *result) {
 static int sync_any(int fd, int (*call)(int)) {
     struct stat stat;
     int result;
-    if (!is_ours(fd, &stat)) return call(fd);
-    if (!disk_obeys(stat.st_ino, &result)) return result;
+    if (!is_tracked_fd(fd, &stat)) return call(fd);
+    if (!should_sync(stat.st_ino, &result)) return result;
     struct { struct map map; char *snapshot; } mapped[MAPS];
     int count = 0;
     pthread_mutex_lock(&mutex);
@@ -644,7 +644,7 @@ static int sync_any(int fd, int (*call)(int)) {
         if (maps[i].address && maps[i].ino == stat.st_ino) {
             mapped[count].map = maps[i];
             mapped[count].snapshot = malloc(maps[i].length);
-            if (!mapped[count].snapshot) die("no memory");
+            if (!mapped[count].snapshot) die("out of memory");
             memcpy(mapped[count].snapshot, maps[i].address, maps[i].length);
             count++;
         }
@@ -688,9 +688,9 @@ int msync(void *address, size_t length, int flags) {
     uint64_t before = log_end;
     pthread_mutex_unlock(&mutex);
     if (!map.address) return cached_msync(address, length, flags);
-    if (!disk_obeys(map.ino, &result)) return result;
+    if (!should_sync(map.ino, &result)) return result;
     snapshot = malloc(length);
-    if (!snapshot) die("no memory");
+    if (!snapshot) die("out of memory");
     memcpy(snapshot, address, length);
     result = cached_msync(address, length, flags);
     int error = errno;
@@ -710,7 +710,7 @@ int msync(void *address, size_t length, int flags) {
 /* ---- directory entries ---- */
 
 /* Finishes a logged system call: cancels its record if it failed, and releases the mutex. */
-static int made(int result, uint64_t at) {
+static int finish_change(int result, uint64_t at) {
     int error = errno;
     if (result != 0) append(CANCEL, 0, at, 0, 0, NULL, 0);
     pthread_mutex_unlock(&mutex);
@@ -722,14 +722,14 @@ static int remove_any(int dirfd, const char *path, int flags) {
     char full[PATH_MAX];
     struct stat stat;
     const char *name;
-    if (!below(dirfd, path, full) || lstat(full, &stat) != 0)
+    if (!in_data_dir(dirfd, path, full) || lstat(full, &stat) != 0)
         return (int)syscall(SYS_unlinkat, dirfd, path, flags);
     pthread_mutex_lock(&mutex);
     int is_directory = S_ISDIR(stat.st_mode);
-    if (!is_directory) keep(full, stat.st_ino);
+    if (!is_directory) retain_link(full, stat.st_ino);
     uint64_t dir = parent(full, &name);
     uint64_t at = append(REMOVE, dir, stat.st_ino, (uint64_t)is_directory, 0, name, strlen(name));
-    return made((int)syscall(SYS_unlinkat, dirfd, path, flags), at);
+    return finish_change((int)syscall(SYS_unlinkat, dirfd, path, flags), at);
 }
 
 int unlink(const char *path) { return remove_any(AT_FDCWD, path, 0); }
@@ -746,10 +746,10 @@ static int rename_any(int old_dirfd, const char *old, int new_dirfd, const char 
     char from[PATH_MAX], to[PATH_MAX], names[2 * NAME_MAX + 2];
     struct stat moved, replaced;
     const char *old_name, *new_name;
-    int ours = below(old_dirfd, old, from);
-    if (!ours && !below(new_dirfd, new, to))
+    int ours = in_data_dir(old_dirfd, old, from);
+    if (!ours && !in_data_dir(new_dirfd, new, to))
         return (int)syscall(SYS_renameat2, old_dirfd, old, new_dirfd, new, flags);
-    if (!ours || !below(new_dirfd, new, to) || (flags & RENAME_EXCHANGE)) {
+    if (!ours || !in_data_dir(new_dirfd, new, to) || (flags & RENAME_EXCHANGE)) {
         errno = EXDEV; /* Untrackable, like a move across file systems: callers copy instead. */
         return -1;
     }
@@ -758,13 +758,13 @@ static int rename_any(int old_dirfd, const char *old, int new_dirfd, const char 
     if (lstat(from, &moved) != 0) moved.st_ino = 0;
     if (lstat(to, &replaced) == 0 && replaced.st_ino != moved.st_ino
         && !S_ISDIR(replaced.st_mode)) {
-        keep(to, replaced.st_ino);
+        retain_link(to, replaced.st_ino);
         kept_ino = replaced.st_ino;
     }
     uint64_t from_dir = parent(from, &old_name), to_dir = parent(to, &new_name);
     size_t n = (size_t)snprintf(names, sizeof names, "%s%c%s", old_name, 0, new_name);
     uint64_t at = append(RENAME, from_dir, to_dir, kept_ino, moved.st_ino, names, n);
-    return made((int)syscall(SYS_renameat2, old_dirfd, old, new_dirfd, new, flags), at);
+    return finish_change((int)syscall(SYS_renameat2, old_dirfd, old, new_dirfd, new, flags), at);
 }
 
 int rename(const char *old, const char *new) {
@@ -779,7 +779,7 @@ int renameat2(int old_dirfd, const char *old, int new_dirfd, const char *new, un
     return rename_any(old_dirfd, old, new_dirfd, new, flags);
 }
 
-/* Locks the mutex and logs a new directory entry. made() releases the mutex. */
+/* Locks the mutex and logs a new directory entry. finish_change() releases the mutex. */
 static uint64_t log_create(const char *full) {
     const char *name;
     pthread_mutex_lock(&mutex);
@@ -789,29 +789,29 @@ static uint64_t log_create(const char *full) {
 
 int linkat(int old_dirfd, const char *old, int new_dirfd, const char *new, int flags) {
     char full[PATH_MAX];
-    if (!below(new_dirfd, new, full))
+    if (!in_data_dir(new_dirfd, new, full))
         return (int)syscall(SYS_linkat, old_dirfd, old, new_dirfd, new, flags);
     uint64_t at = log_create(full);
-    return made((int)syscall(SYS_linkat, old_dirfd, old, new_dirfd, new, flags), at);
+    return finish_change((int)syscall(SYS_linkat, old_dirfd, old, new_dirfd, new, flags), at);
 }
 
 int link(const char *old, const char *new) { return linkat(AT_FDCWD, old, AT_FDCWD, new, 0); }
 
 int symlinkat(const char *target, int dirfd, const char *path) {
     char full[PATH_MAX];
-    if (!below(dirfd, path, full)) return (int)syscall(SYS_symlinkat, target, dirfd, path);
+    if (!in_data_dir(dirfd, path, full)) return (int)syscall(SYS_symlinkat, target, dirfd, path);
     uint64_t at = log_create(full);
-    return made((int)syscall(SYS_symlinkat, target, dirfd, path), at);
+    return finish_change((int)syscall(SYS_symlinkat, target, dirfd, path), at);
 }
 
 int symlink(const char *target, const char *path) { return symlinkat(target, AT_FDCWD, path); }
 
 int mkdirat(int dirfd, const char *path, mode_t mode) {
     char full[PATH_MAX];
-    if (!below(dirfd, path, full)) return (int)syscall(SYS_mkdirat, dirfd, path, mode);
+    if (!in_data_dir(dirfd, path, full)) return (int)syscall(SYS_mkdirat, dirfd, path, mode);
     if (full_disk()) return -1;
     uint64_t at = log_create(full);
-    return made((int)syscall(SYS_mkdirat, dirfd, path, mode), at);
+    return finish_change((int)syscall(SYS_mkdirat, dirfd, path, mode), at);
 }
 
 int mkdir(const char *path, mode_t mode) { return mkdirat(AT_FDCWD, path, mode); }
