@@ -92,11 +92,6 @@ public final class VolumeAgent implements AutoCloseable {
         return gate;
     }
 
-    /** Returns the local port on which the agent receives generations. */
-    public int receiverPort() {
-        return listener.getLocalPort();
-    }
-
     private void recoverGroups() {
         try (Stream<Path> directories = Files.list(dataDirectory)) {
             for (Path directory : directories.toList()) {

@@ -1,5 +1,8 @@
 package dev.portolan.replication.generation;
 
+import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.io.MoreFiles;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -116,39 +119,14 @@ public final class DurableFileOps {
     /** Deletes a directory tree if it exists, without following symbolic links. */
     static void deleteRecursively(Path root) throws IOException {
         if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
-            deleteContents(root);
-            Files.delete(root);
-        }
-    }
+            MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE); } }
 
-    /** Deletes everything inside a directory, without following symbolic links. */
-    static void deleteContents(Path root) throws IOException {
-        Files.walkFileTree(
-                root,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        Files.delete(file);
-                        return FileVisitResult.CONTINUE;
-                    }
+/** Deletes everything inside a directory, without following symbolic links. A root that is not a directory is itself deleted. */
+static void deleteContents(Path root) throws IOException {
+if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) { MoreFiles.deleteDirectoryContents(root, RecursiveDeleteOption.ALLOW_INSECURE); } else { Files.delete(root); }
+}
 
-                    @Override
-                    public FileVisitResult postVisitDirectory(
-                            Path directory, @org.jspecify.annotations.Nullable IOException failure)
-                            throws IOException {
-                        if (failure != null) {
-                            throw failure;
-                        }
-                        if (!directory.equals(root)) {
-                            Files.delete(directory);
-                        }
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
-    }
-
-    static int permissions(Path path) throws IOException {
+static int permissions(Path path) throws IOException {
         PosixFileAttributeView view =
                 Files.getFileAttributeView(
                         path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

@@ -1,5 +1,7 @@
 package dev.portolan.replication.mover;
 
+import com.google.common.primitives.Bytes;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -37,7 +39,7 @@ final class MoverHandshake {
         byte[] helloBytes = hello.toBytes();
         return new MoverFrame(
                 MoverFrame.Type.HELLO,
-                concat(nonce, proof(SENDER_LABEL, challenge, nonce, helloBytes), helloBytes));
+                Bytes.concat(nonce, proof(SENDER_LABEL, challenge, nonce, helloBytes), helloBytes));
     }
 
     /** An authenticated HELLO message, and the sender's nonce for the WELCOME proof. */
@@ -94,17 +96,4 @@ final class MoverHandshake {
         return key.map(secret -> secret.sign(parts)).orElseGet(() -> new byte[0]);
     }
 
-    private static byte[] concat(byte[]... parts) {
-        int length = 0;
-        for (byte[] part : parts) {
-            length += part.length;
-        }
-        byte[] result = new byte[length];
-        int offset = 0;
-        for (byte[] part : parts) {
-            System.arraycopy(part, 0, result, offset, part.length);
-            offset += part.length;
-        }
-        return result;
-    }
 }

@@ -122,22 +122,12 @@ final class PodFields {
         return claims;
     }
 
-    static List<StoredObject> in(ControllerSnapshot snapshot, Namespace namespace) {
-        return snapshot.listInNamespace(ResourceType.PODS, namespace);
-    }
 
     /** Returns {@code status.startTime}, or empty until the kubelet has accepted the pod. */
     static Optional<Instant> startedAt(StoredObject pod) {
         return pod.content().optionalText("status", "startTime").map(Instant::parse);
     }
 
-    static List<String> containerNames(StoredObject pod) {
-        List<String> names = new ArrayList<>();
-        pod.content()
-                .items("spec", "containers")
-                .forEach(container -> names.add(container.path("name").asText()));
-        return names;
-    }
 
     private static ResourceVector containerRequests(JsonNode container) {
         Map<String, String> requests = new HashMap<>();

@@ -29,7 +29,7 @@ public final class PodJournals implements AutoCloseable {
     private final PauseLock pauseLock;
     private final InstantSource clock;
     private final Map<JournalingPod, WriterThread> writers = new HashMap<>();
-    private final AtomicLong writtenCount = new AtomicLong();
+    
     private final AtomicLong deniedCount = new AtomicLong();
     private volatile WriteGate gate = WriteGate.OPEN;
 
@@ -44,11 +44,6 @@ public final class PodJournals implements AutoCloseable {
     /** Replaces the gate of all volumes, effective from the next write. */
     public void setWriteGate(WriteGate newGate) {
         gate = newGate;
-    }
-
-    /** Returns the number of lines written. */
-    public long writtenCount() {
-        return writtenCount.get();
     }
 
     /** Returns the number of writes that the gate denied. */
@@ -113,13 +108,9 @@ public final class PodJournals implements AutoCloseable {
     }
 
     private void count(WriteGate.Permit permit) {
-        switch (permit) {
-            case WriteGate.Permitted permitted -> writtenCount.incrementAndGet();
-            case WriteGate.Denied denial -> deniedCount.incrementAndGet();
-        }
-    }
+        if (permit instanceof WriteGate.Denied) { deniedCount.incrementAndGet(); } }
 
-    private record WriterThread(PodJournalWriter writer, Thread thread) {
+private record WriterThread(PodJournalWriter writer, Thread thread) {
         void stop() {
             writer.close();
             thread.interrupt();
