@@ -17,7 +17,7 @@ import java.net.SocketTimeoutException;
 
 /** Tests the proxies with an echo server as node 1 and its client as node 2. */
 class ProxyNetworkIT {
-    private static final int READ_TIMEOUT_MILLIS = 300;
+    private static final int READ_TIMEOUT_MILLIS = 30_000; private static final int SILENCE_MILLIS = 300;
 
     private ProxyNetwork network;
     private ServerSocket echoServer;
@@ -53,7 +53,7 @@ class ProxyNetworkIT {
     void holdsBytesBackUntilHealed() throws IOException {
         roundTrip(1);
         network.block(2, 1);
-        assertThatThrownBy(() -> roundTrip(2)).isInstanceOf(SocketTimeoutException.class);
+        assertNoEcho(2);
         network.heal();
 
         assertThat(client.getInputStream().read()).isEqualTo(2);
@@ -63,7 +63,7 @@ class ProxyNetworkIT {
     void blocksOnlyTheGivenDirection() throws IOException {
         roundTrip(1);
         network.block(1, 2);
-        assertThatThrownBy(() -> roundTrip(2)).isInstanceOf(SocketTimeoutException.class);
+        assertNoEcho(2);
         network.heal();
         assertThat(client.getInputStream().read()).isEqualTo(2);
 
@@ -81,10 +81,15 @@ class ProxyNetworkIT {
                         network.peerAddress(2, 1).host(), network.peerAddress(2, 1).port()));
         client.setSoTimeout(READ_TIMEOUT_MILLIS);
 
-        assertThatThrownBy(() -> roundTrip(1)).isInstanceOf(SocketTimeoutException.class);
+        assertNoEcho(1);
     }
 
-    private int roundTrip(int value) throws IOException {
+    private void assertNoEcho(int value) throws IOException {
+client.setSoTimeout(SILENCE_MILLIS);
+assertThatThrownBy(() -> roundTrip(value)).isInstanceOf(SocketTimeoutException.class);
+client.setSoTimeout(READ_TIMEOUT_MILLIS); }
+
+private int roundTrip(int value) throws IOException {
         client.getOutputStream().write(value);
         return client.getInputStream().read();
     }
