@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 public final class JoinPlaceLoseRecover implements SimulationScenario {
     private static final Duration JOIN_PHASE = Duration.ofSeconds(30);
     private static final int PLACEMENT_PHASE_STEPS = 25;
-    private static final int FAULT_PHASE_STEPS = 40;
+    private static final int FAULT_PHASE_STEPS = 40; private static final int MAX_OUTAGE_SECONDS = 120;
 
     @Override
     public String name() {
@@ -99,7 +99,7 @@ public final class JoinPlaceLoseRecover implements SimulationScenario {
             fail(world, member, random.nextBoolean());
             world.clock()
                     .scheduleAfter(
-                            Duration.ofSeconds(random.nextInt(120)),
+                            Duration.ofSeconds(random.nextInt(MAX_OUTAGE_SECONDS)),
                             () -> reconnect(world, member));
         }
         if (faultTrigger.fires(SimulatedFault.CAPACITY_CHANGES, 4)) {
@@ -183,17 +183,16 @@ public final class JoinPlaceLoseRecover implements SimulationScenario {
     }
 
     /**
-     * Stops injecting faults and reconnects the members. One run in three leaves the first member
-     * as it is.
-     */
-    private static void recover(PlacementSimulation.World world) {
-        world.faultTrigger().disable();
-        List<MemberModel> members = world.fleet().members();
-        boolean oneStaysLost = world.random().nextInt(3) == 0;
-        for (int i = 0; i < members.size(); i++) {
-            if (i > 0 || !oneStaysLost) {
-                reconnect(world, members.get(i));
-            }
-        }
-    }
+     * Stops injecting faults and reconnects the members. One run in three then loses the first member permanently, if member failures are enabled.
+*/
+private static void recover(PlacementSimulation.World world) {
+boolean oneStaysLost = world.faultTrigger().fires(SimulatedFault.MEMBERS_FAIL, 3);
+world.faultTrigger().disable();
+List<MemberModel> members = world.fleet().members();
+members.forEach(member -> reconnect(world, member));
+if (oneStaysLost) {
+// Let the scheduled reconnections pass, or one of them would undo the loss.
+world.clock().advance(Duration.ofSeconds(MAX_OUTAGE_SECONDS));
+fail(world, members.getFirst(), world.random().nextBoolean());
+}}
 }

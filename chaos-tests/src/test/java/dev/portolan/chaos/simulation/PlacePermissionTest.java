@@ -106,8 +106,7 @@ final class PlacePermissionTest {
     @Test
     void adoptionNeedsPermission() {
         asTenant(harness -> {
-            harness.put(
-                    MemberClusterFixture.aCluster("old")
+            harness.allowViolation("web-deployment has 0 of 2 replicas placed"); harness.put(MemberClusterFixture.aCluster("old")
                             .document()
                             .edit(root ->
                                     root.withObject("/status/adoptable")
@@ -120,7 +119,7 @@ final class PlacePermissionTest {
     @Test
     void aPolicyWithoutAnAuthorPlacesWorkloadsButNoBindings() {
         asTenant(harness -> {
-            harness.put(aPolicy("all").document());
+            harness.allowViolation("place-rolebinding still exists"); harness.put(aPolicy("all").document());
             harness.put(
                     aPolicy("old")
                             .selecting("rbac.authorization.k8s.io/v1", "RoleBinding")
@@ -140,7 +139,7 @@ final class PlacePermissionTest {
     @Test
     void preemptionNamesNoWorkloadOfAnotherNamespace() {
         ScenarioHarness.run(harness -> {
-            harness.join("fra", 1);
+            harness.allowFullPreemption("web"); harness.join("fra", 1);
             harness.put(deployment("web", 1, "900m", "low"));
             harness.settle();
             harness.put(aPolicy("all").inNamespace("bank").document());

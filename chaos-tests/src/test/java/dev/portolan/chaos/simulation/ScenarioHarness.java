@@ -1,5 +1,8 @@
 package dev.portolan.chaos.simulation;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,9 +55,9 @@ final class ScenarioHarness {
                     "PriorityClass",
                     ResourceType.PRIORITY_CLASSES);
 
-    private final PlacementSimulation.World world;
+    private final PlacementSimulation.World world; private final List<String> allowedViolations;
 
-    private ScenarioHarness(PlacementSimulation.World world) {
+    private ScenarioHarness(PlacementSimulation.World world, List<String> allowedViolations) { this.allowedViolations = allowedViolations;
         this.world = world;
     }
 
@@ -63,7 +66,7 @@ final class ScenarioHarness {
     }
 
     static void run(EnabledFaults faults, long seed, Consumer<ScenarioHarness> steps) {
-        SimulationScenario scenario =
+        List<String> allowed = new ArrayList<>(); SimulationScenario scenario =
                 new SimulationScenario() {
                     @Override
                     public String name() {
@@ -72,7 +75,7 @@ final class ScenarioHarness {
 
                     @Override
                     public void run(PlacementSimulation.World world) {
-                        ScenarioHarness harness = new ScenarioHarness(world);
+                        ScenarioHarness harness = new ScenarioHarness(world, allowed);
                         Map.of("low", -10, "normal", 0, "high", 1000)
                                 .forEach((name, value) ->
                                         harness.put(priorityClass(name, value, "")));
@@ -89,8 +92,16 @@ final class ScenarioHarness {
                         new PlacementSimulation(Scheduler.standard(), faults)
                                 .run(scenario, seed)
                                 .violations())
-                .noneMatch(line -> line.contains("does not converge"));
-    }
+                .filteredOn(violation -> allowed.stream().noneMatch(violation::contains)).isEmpty(); }
+
+/** Accepts invariant violations whose message contains the text. The invariants model only Deployments, and neither preemption nor RBAC. Every other violation fails the test. */
+void allowViolation(String text) { allowedViolations.add(text); }
+
+/** Accepts that a Deployment loses all of its replicas. */
+void allowFullPreemption(String deployment) {
+allowViolation("shop/" + deployment + "-deployment lost its last copy");
+allowViolation("shop/" + deployment + "-deployment was stopped");
+}
 
     /** Joins a member with the given number of single-core nodes. */
     void join(String name, int nodes) {
