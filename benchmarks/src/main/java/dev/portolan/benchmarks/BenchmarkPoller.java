@@ -1,9 +1,8 @@
 package dev.portolan.benchmarks;
 
-import java.util.function.BooleanSupplier;
-
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Polling with a timeout, for example to wait until a child process is ready. */
@@ -22,11 +21,17 @@ public final class BenchmarkPoller {
     }
 
     /** Polls until the condition holds. */
-public static void untilTrue(Duration timeout, Duration interval, String description, BooleanSupplier condition) {
-var _ = until(timeout, interval, description, () -> Optional.of(condition.getAsBoolean()).filter(holds -> holds));
-}
+    public static void untilTrue(
+            Duration timeout, Duration interval, String description, BooleanSupplier condition) {
+        var _ =
+                until(
+                        timeout,
+                        interval,
+                        description,
+                        () -> Optional.of(condition.getAsBoolean()).filter(holds -> holds));
+    }
 
-/** Polls at the given interval, for probes that are expensive. */
+    /** Polls at the given interval, for probes that are expensive. */
     public static <T> T until(
             Duration timeout, Duration interval, String description, Supplier<Optional<T>> probe) {
         long deadline = System.nanoTime() + timeout.toNanos();

@@ -1,14 +1,12 @@
 package dev.portolan.benchmarks;
 
-import java.math.BigDecimal;
-
-import java.math.MathContext;
-
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.Json;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -29,11 +27,17 @@ public record BenchmarkReport(
     }
 
     /** Formats a row as one line: verdict, measured value, goal, label, and the peer's result. */
-public static String formatLine(ResultRow row) {
-return "%-5s %18s  goal %-18s  %s%s".formatted(row.meetsGoal() ? "ok" : "short", formatNumber(row.measured()) + " " + row.unit(), formatGoal(row), row.label(), row.peer().map(peer -> " [" + peer + "]").orElse(""));
-}
+    public static String formatLine(ResultRow row) {
+        return "%-5s %18s  goal %-18s  %s%s"
+                .formatted(
+                        row.meetsGoal() ? "ok" : "short",
+                        formatNumber(row.measured()) + " " + row.unit(),
+                        formatGoal(row),
+                        row.label(),
+                        row.peer().map(peer -> " [" + peer + "]").orElse(""));
+    }
 
-public String toJson() {
+    public String toJson() {
         ObjectNode root = Json.mapper().createObjectNode();
         root.put("area", area).put("at", startedAt.toString()).put("quick", quick);
         root.set("machine", Json.tree(machine));
@@ -60,5 +64,8 @@ public String toJson() {
     }
 
     private static String formatNumber(double value) {
-        return value >= 100 || !Double.isFinite(value) ? String.format(Locale.ROOT, "%,.0f", value) : new BigDecimal(value, new MathContext(3)).stripTrailingZeros().toPlainString(); }
+        return value >= 100 || !Double.isFinite(value)
+                ? String.format(Locale.ROOT, "%,.0f", value)
+                : new BigDecimal(value, new MathContext(3)).stripTrailingZeros().toPlainString();
+    }
 }

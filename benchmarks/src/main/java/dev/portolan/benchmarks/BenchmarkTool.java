@@ -1,46 +1,76 @@
 package dev.portolan.benchmarks;
 
+import com.google.common.collect.Lists;
+
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.nio.file.Files;
 import java.util.Locale;
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import java.util.Optional;
-
-import com.google.common.collect.Lists;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The external programs that benchmarks run, each with its Debian package. */
 public enum BenchmarkTool {
-CC("gcc"), DNSPERF("dnsperf"), ETCD("etcd-server"), H2LOAD("nghttp2-client"), KNOTD("knot"), NAMED("bind9"), NSD("nsd"), OPENSSL("openssl"), TASKSET("util-linux"), WRK("wrk");
+    CC("gcc"),
+    DNSPERF("dnsperf"),
+    ETCD("etcd-server"),
+    H2LOAD("nghttp2-client"),
+    KNOTD("knot"),
+    NAMED("bind9"),
+    NSD("nsd"),
+    OPENSSL("openssl"),
+    TASKSET("util-linux"),
+    WRK("wrk");
 
-private final String debianPackage;
+    private final String debianPackage;
 
-BenchmarkTool(String debianPackage) { this.debianPackage = debianPackage; }
+    BenchmarkTool(String debianPackage) {
+        this.debianPackage = debianPackage;
+    }
 
-/** Returns a message that names the missing programs and their packages, or empty if none is missing. */
-public static Optional<String> describeMissing(List<BenchmarkTool> tools) {
-List<BenchmarkTool> missing = tools.stream().filter(tool -> tool.find().isEmpty()).toList();
-if (missing.isEmpty()) { return Optional.empty(); }
-return Optional.of("cannot find %s. On Debian, run: apt-get install %s".formatted(
-missing.stream().map(BenchmarkTool::program).collect(Collectors.joining(", ")),
-missing.stream().map(tool -> tool.debianPackage).collect(Collectors.joining(" "))));
-}
+    /**
+     * Returns a message that names the missing programs and their packages, or empty if none is
+     * missing.
+     */
+    public static Optional<String> describeMissing(List<BenchmarkTool> tools) {
+        List<BenchmarkTool> missing = tools.stream().filter(tool -> tool.find().isEmpty()).toList();
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "cannot find %s. On Debian, run: apt-get install %s"
+                        .formatted(
+                                missing.stream()
+                                        .map(BenchmarkTool::program)
+                                        .collect(Collectors.joining(", ")),
+                                missing.stream()
+                                        .map(tool -> tool.debianPackage)
+                                        .collect(Collectors.joining(" "))));
+    }
 
-/** Returns the path of the program, or its bare name if it is not installed. */
-public String executable() { return find().map(Path::toString).orElse(program()); }
+    /** Returns the path of the program, or its bare name if it is not installed. */
+    public String executable() {
+        return find().map(Path::toString).orElse(program());
+    }
 
-/** Runs the program to its end; see {@link ToolOutput#of}. */
-public ToolOutput run(String... arguments) throws IOException {
-return ToolOutput.of(Lists.asList(executable(), arguments));
-}
+    /** Runs the program to its end; see {@link ToolOutput#of}. */
+    public ToolOutput run(String... arguments) throws IOException {
+        return ToolOutput.of(Lists.asList(executable(), arguments));
+    }
 
-private String program() { return name().toLowerCase(Locale.ROOT); }
+    private String program() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 
-/** Searches {@code PATH}, then {@code /usr/sbin}, where Debian installs servers. */
-private Optional<Path> find() {
-return Stream.of((System.getenv().getOrDefault("PATH", "/usr/bin") + ":/usr/sbin").split(":"))
-.map(directory -> Path.of(directory, program())).filter(Files::isExecutable).findFirst();
-}
+    /** Searches {@code PATH}, then {@code /usr/sbin}, where Debian installs servers. */
+    private Optional<Path> find() {
+        return Stream.of(
+                        (System.getenv().getOrDefault("PATH", "/usr/bin") + ":/usr/sbin")
+                                .split(":"))
+                .map(directory -> Path.of(directory, program()))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
 }

@@ -1,10 +1,9 @@
 package dev.portolan.benchmarks;
 
-import java.nio.file.Files;
-import java.nio.charset.StandardCharsets;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A child process whose output goes to a file. It is killed with its descendants on close or when this JVM shuts down.
- * If this JVM is itself killed, the child sees end-of-file on its standard input.
+ * A child process whose output goes to a file. It is killed with its descendants on close or when
+ * this JVM shuts down. If this JVM is itself killed, the child sees end-of-file on its standard
+ * input.
  */
 public final class ChildProcess implements AutoCloseable {
     /**
@@ -86,38 +86,44 @@ public final class ChildProcess implements AutoCloseable {
     public void requireAlive() {
         if (!process.isAlive()) {
             throw new IllegalStateException(
-                    name + " exited with code " + process.exitValue() + ":\n" + readOutput()); } }
+                    name + " exited with code " + process.exitValue() + ":\n" + readOutput());
+        }
+    }
 
-/** Waits until the process exits with 0, and returns its output. */
-String awaitOutput(Duration timeout) throws IOException {
-try {
-if (!process.waitFor(timeout) || process.exitValue() != 0) {
-throw new IOException(name + (process.isAlive() ? " timed out:\n" : " failed:\n") + readOutput());
-}
-return readOutput();
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-throw new IOException("interrupted while waiting for " + name, e);
-}
-}
+    /** Waits until the process exits with 0, and returns its output. */
+    String awaitOutput(Duration timeout) throws IOException {
+        try {
+            if (!process.waitFor(timeout) || process.exitValue() != 0) {
+                throw new IOException(
+                        name + (process.isAlive() ? " timed out:\n" : " failed:\n") + readOutput());
+            }
+            return readOutput();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while waiting for " + name, e);
+        }
+    }
 
-private String readOutput() {
-try { return new String(Files.readAllBytes(output), StandardCharsets.UTF_8); }
-catch (IOException e) { throw new UncheckedIOException(e); }
-}
+    private String readOutput() {
+        try {
+            return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
-private static void killTree(Process process) {
-if (process.isAlive()) {
-List<ProcessHandle> descendants = process.descendants().toList();
-process.destroyForcibly();
-descendants.forEach(ProcessHandle::destroyForcibly);
-}
-}
+    private static void killTree(Process process) {
+        if (process.isAlive()) {
+            List<ProcessHandle> descendants = process.descendants().toList();
+            process.destroyForcibly();
+            descendants.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
 
-@Override
-public void close() {
-killTree(process);
-try {
+    @Override
+    public void close() {
+        killTree(process);
+        try {
             if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(
                         name + " did not exit after SIGKILL: pid " + process.pid());

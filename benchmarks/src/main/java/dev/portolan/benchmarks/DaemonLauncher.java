@@ -1,10 +1,9 @@
 package dev.portolan.benchmarks;
 
-import java.util.ArrayList;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -51,15 +50,17 @@ public record DaemonLauncher(Path directory, String node) {
                 directory);
     }
 
-    /** Runs {@code deploy/class-archive}, so that later processes start as fast as installed ones. */
-public static void createClassArchive(String... options) throws IOException {
-List<String> command = new ArrayList<>(List.of(options));
-command.addFirst("deploy/class-archive");
-command.add("daemon/target/portolan.jar");
-var _ = ToolOutput.of(command);
-}
+    /**
+     * Runs {@code deploy/class-archive}, so that later processes start as fast as installed ones.
+     */
+    public static void createClassArchive(String... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of(options));
+        command.addFirst("deploy/class-archive");
+        command.add("daemon/target/portolan.jar");
+        var _ = ToolOutput.of(command);
+    }
 
-/** Returns the file that the node writes once its API serves. */
+    /** Returns the file that the node writes once its API serves. */
     public Path kubeconfig() {
         return directory.resolve(node, "admin.kubeconfig");
     }

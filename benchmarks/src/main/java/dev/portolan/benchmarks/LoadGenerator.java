@@ -133,7 +133,7 @@ public final class LoadGenerator {
     }
 
     /** Parks the thread until a {@link System#nanoTime} value. */
-public static void sleepUntil(long due) {
+    public static void sleepUntil(long due) {
         for (long remainingNanos = due - System.nanoTime();
                 remainingNanos > 0;
                 remainingNanos = due - System.nanoTime()) {

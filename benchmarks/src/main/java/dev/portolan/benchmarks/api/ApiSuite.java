@@ -1,11 +1,5 @@
 package dev.portolan.benchmarks.api;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.stream.Stream;
-import dev.portolan.benchmarks.H2load;
-import java.util.stream.IntStream;
-import java.util.function.Consumer;
-
 import dev.portolan.api.ApiServer;
 import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.schema.KindRegistry;
@@ -13,7 +7,8 @@ import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.benchmarks.BenchmarkSuite;
-import dev.portolan.benchmarks.LoadGenerator;
+import dev.portolan.benchmarks.BenchmarkTool;
+import dev.portolan.benchmarks.H2load;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.net.Pem;
@@ -29,19 +24,20 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * The suite {@code portolan bench api}. It measures gets with h2load, lists with wrk, and watches with the JDK's HTTP client, over loopback HTTPS and an in-memory store.
-*/
+ * The suite {@code portolan bench api}. It measures gets with h2load, lists with wrk, and watches
+ * with the JDK's HTTP client, over loopback HTTPS and an in-memory store.
+ */
 public final class ApiSuite implements BenchmarkSuite {
     private static final String TOKEN = "the-token-of-the-benchmark";
     private static final int OBJECTS = 1_000;
@@ -63,9 +59,12 @@ public final class ApiSuite implements BenchmarkSuite {
         return "api";
     }
 
-    @Override public List<BenchmarkTool> requiredTools() { return List.of(BenchmarkTool.H2LOAD, BenchmarkTool.WRK); }
+    @Override
+    public List<BenchmarkTool> requiredTools() {
+        return List.of(BenchmarkTool.H2LOAD, BenchmarkTool.WRK);
+    }
 
-@Override
+    @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         InstantSource clock = InstantSource.system();
         CertificateAuthority authority = CertificateAuthority.inMemory("bench", clock);
@@ -93,9 +92,16 @@ public final class ApiSuite implements BenchmarkSuite {
                                 .build()) {
             String collectionUrl = server.url() + "/api/v1/namespaces/bench/configmaps";
             rows.accept(measureGets(collectionUrl, quick));
-rows.accept(measureLists("list of 1,000 objects", collectionUrl, "application/json", quick));
-rows.accept(measureLists("table of 1,000 objects, as kubectl get asks for it", collectionUrl, ACCEPT_TABLE, quick));
-String watchUrl = server.url() + "/api/v1/namespaces/watched/configmaps?watch=true";
+            rows.accept(
+                    measureLists(
+                            "list of 1,000 objects", collectionUrl, "application/json", quick));
+            rows.accept(
+                    measureLists(
+                            "table of 1,000 objects, as kubectl get asks for it",
+                            collectionUrl,
+                            ACCEPT_TABLE,
+                            quick));
+            String watchUrl = server.url() + "/api/v1/namespaces/watched/configmaps?watch=true";
             measureWatches(store, client, request(watchUrl).build(), quick).forEach(rows);
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS);
@@ -103,19 +109,32 @@ String watchUrl = server.url() + "/api/v1/namespaces/watched/configmaps?watch=tr
     }
 
     private static ResultRow measureGets(String collectionUrl, boolean quick) throws IOException {
-Stream<String> options = Stream.of("--max-concurrent-streams=" + CALLERS, "--warm-up-time=" + (quick ? 5 : 10), "--duration=" + (quick ? 3 : 20), "--header=authorization: Bearer " + TOKEN);
-Stream<String> urls = IntStream.range(0, OBJECTS).mapToObj(i -> collectionUrl + "/c" + i);
-return ResultRow.of("GET of one object, " + CALLERS + " callers, HTTP/2 over TLS",
-H2load.run(Stream.concat(options, urls).toArray(String[]::new)).perSecond(), "answers/s", new ResultRow.Goal.AtLeast(GOAL_GETS_PER_SECOND));
-}
+        Stream<String> options =
+                Stream.of(
+                        "--max-concurrent-streams=" + CALLERS,
+                        "--warm-up-time=" + (quick ? 5 : 10),
+                        "--duration=" + (quick ? 3 : 20),
+                        "--header=authorization: Bearer " + TOKEN);
+        Stream<String> urls = IntStream.range(0, OBJECTS).mapToObj(i -> collectionUrl + "/c" + i);
+        return ResultRow.of(
+                "GET of one object, " + CALLERS + " callers, HTTP/2 over TLS",
+                H2load.run(Stream.concat(options, urls).toArray(String[]::new)).perSecond(),
+                "answers/s",
+                new ResultRow.Goal.AtLeast(GOAL_GETS_PER_SECOND));
+    }
 
-private static ResultRow measureLists(String label, String url, String accept, boolean quick) throws IOException {
-int seconds = quick ? 2 : 8;
-var _ = Wrk.medianMillis(url, TOKEN, accept, seconds); // Warm-up.
-return ResultRow.of(label + ", one caller, p50", Wrk.medianMillis(url, TOKEN, accept, seconds), "ms", new ResultRow.Goal.AtMost(GOAL_LIST_MILLIS));
-}
+    private static ResultRow measureLists(String label, String url, String accept, boolean quick)
+            throws IOException {
+        int seconds = quick ? 2 : 8;
+        var _ = Wrk.medianMillis(url, TOKEN, accept, seconds); // Warm-up.
+        return ResultRow.of(
+                label + ", one caller, p50",
+                Wrk.medianMillis(url, TOKEN, accept, seconds),
+                "ms",
+                new ResultRow.Goal.AtMost(GOAL_LIST_MILLIS));
+    }
 
-private static List<ResultRow> measureWatches(
+    private static List<ResultRow> measureWatches(
             InMemoryStore store, HttpClient client, HttpRequest watch, boolean quick)
             throws Exception {
         List<Long> nanos =

@@ -1,13 +1,10 @@
 package dev.portolan.benchmarks.cli;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import dev.portolan.benchmarks.ResultRow;
-import java.util.Optional;
-import java.util.ArrayList;
-
 import dev.portolan.benchmarks.BenchmarkReport;
 import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.MachineInspector;
+import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.api.ApiSuite;
 import dev.portolan.benchmarks.control.ControlSuite;
 import dev.portolan.benchmarks.control.TakeoverSuite;
@@ -31,7 +28,9 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
@@ -73,9 +72,9 @@ public final class BenchCommand implements Callable<Integer> {
 
     public static void main(String[] arguments) {
         // Servers that run in this process log to a file, so that the terminal shows only results.
-System.getProperties().putIfAbsent("portolan.log.to", "FILE");
-System.getProperties().putIfAbsent("portolan.log.file", "benchmarks/target/bench.log");
-System.exit(new CommandLine(new BenchCommand()).execute(arguments));
+        System.getProperties().putIfAbsent("portolan.log.to", "FILE");
+        System.getProperties().putIfAbsent("portolan.log.file", "benchmarks/target/bench.log");
+        System.exit(new CommandLine(new BenchCommand()).execute(arguments));
     }
 
     @Override
@@ -95,17 +94,25 @@ System.exit(new CommandLine(new BenchCommand()).execute(arguments));
                                                         .map(BenchmarkSuite::name)
                                                         .collect(Collectors.joining(", "))));
         Optional<String> missing = BenchmarkTool.describeMissing(suite.requiredTools());
-if (missing.isPresent()) {
-spec.commandLine().getErr().println("bench " + area + ": " + missing.get());
-return CommandLine.ExitCode.USAGE;
-}
-if (quick) { out.println("Quick run: warm-ups are short, so rows can miss goals that a full run meets."); }
-Instant startedAt = Instant.now();
-BenchmarkReport.Machine machine = MachineInspector.describe();
-List<ResultRow> rows = new ArrayList<>();
-suite.run(quick, row -> { rows.add(row); out.println(BenchmarkReport.formatLine(row)); });
-var report = new BenchmarkReport(area, startedAt, machine, quick, rows);
-if (!quick) {
+        if (missing.isPresent()) {
+            spec.commandLine().getErr().println("bench " + area + ": " + missing.get());
+            return CommandLine.ExitCode.USAGE;
+        }
+        if (quick) {
+            out.println(
+                    "Quick run: warm-ups are short, so rows can miss goals that a full run meets.");
+        }
+        Instant startedAt = Instant.now();
+        BenchmarkReport.Machine machine = MachineInspector.describe();
+        List<ResultRow> rows = new ArrayList<>();
+        suite.run(
+                quick,
+                row -> {
+                    rows.add(row);
+                    out.println(BenchmarkReport.formatLine(row));
+                });
+        var report = new BenchmarkReport(area, startedAt, machine, quick, rows);
+        if (!quick) {
             out.println("saved to " + save(report));
         }
         out.flush();

@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
 final class ClusterBootstrapBenchmark {
     private static final int NODES = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    
-/** The time for the first two daemons to finish starting before the third is launched. */
+
+    /** The time for the first two daemons to finish starting before the third is launched. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
     private final Path directory;

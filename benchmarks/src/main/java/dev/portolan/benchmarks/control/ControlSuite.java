@@ -1,14 +1,12 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench control}: comparisons with etcd and with a plain fsync, watch
@@ -20,9 +18,12 @@ public final class ControlSuite implements BenchmarkSuite {
         return "control";
     }
 
-    @Override public List<BenchmarkTool> requiredTools() { return List.of(BenchmarkTool.ETCD, BenchmarkTool.H2LOAD); }
+    @Override
+    public List<BenchmarkTool> requiredTools() {
+        return List.of(BenchmarkTool.ETCD, BenchmarkTool.H2LOAD);
+    }
 
-@Override
+    @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         try (ScratchDirectory directory = ScratchDirectory.create("portolan-bench-control")) {
             EtcdComparison.measure(directory.path(), quick, rows);

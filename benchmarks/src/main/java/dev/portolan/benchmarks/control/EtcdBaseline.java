@@ -1,9 +1,8 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.ChildProcess;
 
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,8 +20,8 @@ import java.util.stream.IntStream;
 /** A local etcd cluster with default settings, as the baseline for the store benchmarks. */
 final class EtcdBaseline implements KeyValueCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    
-private final List<ChildProcess> processes = new ArrayList<>();
+
+    private final List<ChildProcess> processes = new ArrayList<>();
     private final List<Integer> clientPorts;
 
     private EtcdBaseline(List<Integer> clientPorts) {

@@ -1,10 +1,6 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import com.google.common.math.Quantiles;
-
 import com.google.protobuf.ByteString;
 
 import dev.portolan.benchmarks.LoadGenerator;
@@ -20,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 
 /**
  * A comparison of three Portolan nodes with three etcd nodes, on the same disk and with the same
@@ -69,8 +66,7 @@ final class EtcdComparison {
                     store, client, new H2loadClient(store, client, clientDirectory, VALUE));
         }
 
-        double saturate(Scenario scenario, Duration duration)
-                throws IOException {
+        double saturate(Scenario scenario, Duration duration) throws IOException {
             return scenario.isRead()
                     ? h2load.measureReads(scenario.clients(), duration)
                     : h2load.measureWrites(scenario.clients(), duration);
@@ -199,5 +195,6 @@ final class EtcdComparison {
     }
 
     private static double median(List<Double> values) {
-        return Quantiles.median().compute(values);}
+        return Quantiles.median().compute(values);
+    }
 }

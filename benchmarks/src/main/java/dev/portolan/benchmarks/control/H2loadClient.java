@@ -1,10 +1,9 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.benchmarks.H2load;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
+import dev.portolan.benchmarks.H2load;
 import dev.portolan.benchmarks.control.kv.PutRequest;
 import dev.portolan.benchmarks.control.kv.RangeRequest;
 
@@ -12,13 +11,9 @@ import io.grpc.MethodDescriptor;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A gRPC load generator built on nghttp2's {@code h2load}. It costs a few microseconds per call,
@@ -30,8 +25,8 @@ import java.util.regex.Pattern;
 final class H2loadClient {
     private static final int MAX_CONNECTIONS = 8;
     private static final ByteString KEY = ByteString.copyFromUtf8("raw");
-    
-private final KeyValueCluster store;
+
+    private final KeyValueCluster store;
     private final KeyValueClient verifier;
     private final Path directory;
     private final ByteString value;
@@ -82,10 +77,17 @@ private final KeyValueCluster store;
         int connections = Math.min(clients, MAX_CONNECTIONS);
         Path requestFile = directory.resolve("call");
         Files.write(requestFile, grpcFrame(request));
-        return H2load.run("--clients=" + connections, "--max-concurrent-streams=" + clients / connections, "--duration=" + duration.toMillis() + "ms", "--header=content-type: application/grpc", "--header=te: trailers", "--data=" + requestFile, "http://127.0.0.1:" + store.awaitLeaderPort() + "/" + method.getFullMethodName());
-}
+        return H2load.run(
+                "--clients=" + connections,
+                "--max-concurrent-streams=" + clients / connections,
+                "--duration=" + duration.toMillis() + "ms",
+                "--header=content-type: application/grpc",
+                "--header=te: trailers",
+                "--data=" + requestFile,
+                "http://127.0.0.1:" + store.awaitLeaderPort() + "/" + method.getFullMethodName());
+    }
 
-/** Prefixes a message with gRPC's compression flag (0) and length. */
+    /** Prefixes a message with gRPC's compression flag (0) and length. */
     private static byte[] grpcFrame(MessageLite message) {
         byte[] bytes = message.toByteArray();
         return ByteBuffer.allocate(1 + Integer.BYTES + bytes.length)

@@ -3,8 +3,6 @@ package dev.portolan.benchmarks.control;
 import com.google.protobuf.ByteString;
 
 import dev.portolan.benchmarks.control.kv.PutRequest;
-import dev.portolan.benchmarks.control.kv.RangeRequest;
-import dev.portolan.benchmarks.control.kv.RangeResponse;
 import dev.portolan.benchmarks.control.kv.StatusRequest;
 import dev.portolan.benchmarks.control.kv.StatusResponse;
 

@@ -22,12 +22,12 @@ import java.util.concurrent.TimeUnit;
 final class SnapshotPauseBenchmark {
     private static final ByteString VALUE = ByteString.copyFromUtf8("x".repeat(256));
     private static final double WRITES_PER_SECOND = 200;
-    
 
     private SnapshotPauseBenchmark() {}
 
     static ResultRow measure(Path directory, boolean quick) throws Exception {
-        int rounds = quick ? 1 : 3; int count = quick ? 5_000 : 500_000;
+        int rounds = quick ? 1 : 3;
+        int count = quick ? 5_000 : 500_000;
         Duration duration = Duration.ofSeconds(quick ? 2 : 15);
         try (PortolanKeyValueCluster node = PortolanKeyValueCluster.start(1, "6g", directory);
                 KeyValueClient client = KeyValueClient.connect(node.awaitLeaderPort(), 4)) {

@@ -111,8 +111,16 @@ final class StoreWatchLatency {
                             }
                         });
                 for (ArrivalRecorder arrivals : List.of(leaderArrivals, followerArrivals)) {
-BenchmarkPoller.untilTrue(TIMEOUT, Duration.ofMillis(50), "the last events", () -> arrivals.nanosByRevision.keySet().containsAll(acknowledged.keySet())); }
-}
+                    BenchmarkPoller.untilTrue(
+                            TIMEOUT,
+                            Duration.ofMillis(50),
+                            "the last events",
+                            () ->
+                                    arrivals.nanosByRevision
+                                            .keySet()
+                                            .containsAll(acknowledged.keySet()));
+                }
+            }
             return List.of(
                     row("the same node", lags(acknowledged, leaderArrivals), 5),
                     row("a follower", lags(acknowledged, followerArrivals), 15));

@@ -1,12 +1,9 @@
 package dev.portolan.benchmarks.control;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import dev.portolan.benchmarks.DaemonLauncher;
-import java.util.function.Consumer;
-
 import com.google.protobuf.ByteString;
 
 import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 
@@ -17,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench takeover}: the time until a three-node cluster with default
@@ -50,7 +48,15 @@ public final class TakeoverSuite implements BenchmarkSuite {
                             Files.createDirectory(directory.resolve("daemons-" + i))));
         }
         Collections.sort(startupSeconds);
-rows.accept(ResultRow.of("bootstrap of three daemons, from the start of the last to a write through its API, " + "median of %d (longest %.2f s)".formatted(starts, startupSeconds.getLast()), startupSeconds.get(starts / 2), "s", new ResultRow.Goal.AtMost(5)));
+        rows.accept(
+                ResultRow.of(
+                        "bootstrap of three daemons, from the start of the last to a write through"
+                                + " its API, "
+                                + "median of %d (longest %.2f s)"
+                                        .formatted(starts, startupSeconds.getLast()),
+                        startupSeconds.get(starts / 2),
+                        "s",
+                        new ResultRow.Goal.AtMost(5)));
         try (PortolanKeyValueCluster nodes = PortolanKeyValueCluster.start(3, "1g", directory)) {
             write(nodes.awaitLeaderPort());
             List<Double> failoverSeconds = new ArrayList<>();
@@ -64,7 +70,8 @@ rows.accept(ResultRow.of("bootstrap of three daemons, from the start of the last
                 Thread.sleep(PAUSE_BETWEEN_KILLS);
             }
             Collections.sort(failoverSeconds);
-            rows.accept(ResultRow.of(
+            rows.accept(
+                    ResultRow.of(
                             "kill -9 of the leader to the next write, p99 of %d (median %.2f s)"
                                     .formatted(kills, failoverSeconds.get(kills / 2)),
                             failoverSeconds.get((int) Math.ceil(0.99 * (kills - 1))),

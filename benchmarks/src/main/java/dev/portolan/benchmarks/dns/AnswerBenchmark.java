@@ -59,7 +59,7 @@ public class AnswerBenchmark {
     private int next;
 
     @Setup
-    public void setUp()  {
+    public void setUp() {
         SyntheticServices.writeTo(store);
         feed = CatalogInformer.start(store);
         SyntheticServices.awaitCatalog(feed);

@@ -2,14 +2,9 @@ package dev.portolan.benchmarks.dns;
 
 import dev.portolan.benchmarks.BenchmarkTool;
 
-import dev.portolan.model.net.Pem;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-
-import javax.net.ssl.SSLContext;
 
 /** The PEM files of the self-signed P-256 certificate that all DNS servers under test share. */
 record BenchmarkCertificate(Path certificate, Path key) {
@@ -22,6 +17,17 @@ record BenchmarkCertificate(Path certificate, Path key) {
                 new BenchmarkCertificate(
                         directory.resolve("cert.pem"), directory.resolve("key.pem"));
         if (!Files.exists(files.certificate())) {
-            var _ = BenchmarkTool.OPENSSL.run("req", "-x509", "-newkey=ec", "-pkeyopt=ec_paramgen_curve:prime256v1", "-nodes", "-subj=/CN=localhost", "-keyout=" + files.key(), "-out=" + files.certificate());
-} return files; }
+            var _ =
+                    BenchmarkTool.OPENSSL.run(
+                            "req",
+                            "-x509",
+                            "-newkey=ec",
+                            "-pkeyopt=ec_paramgen_curve:prime256v1",
+                            "-nodes",
+                            "-subj=/CN=localhost",
+                            "-keyout=" + files.key(),
+                            "-out=" + files.certificate());
+        }
+        return files;
+    }
 }

@@ -1,10 +1,9 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.benchmarks.DaemonLauncher;
-
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
+import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.discovery.catalog.CatalogBuilder;
@@ -38,8 +37,8 @@ final class ColdStartBenchmark {
     private static final Duration SAMPLE_DURATION = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int RETRY_MILLIS = 5;
-    
-private ColdStartBenchmark() {}
+
+    private ColdStartBenchmark() {}
 
     static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
         DaemonLauncher.createClassArchive("--resolver");

@@ -1,9 +1,8 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkPorts;
+import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.ChildProcess;
 
 import java.io.IOException;
@@ -15,9 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * A DNS server under test, running as a child process pinned to one core. All servers serve the
@@ -69,10 +66,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
      * @param arguments the command-line arguments, with {@code %s} for the configuration file
      */
     private record Baseline(
-            String name,
-            BenchmarkTool program,
-            String settings,
-            List<String> arguments) {}
+            String name, BenchmarkTool program, String settings, List<String> arguments) {}
 
     private static final List<Baseline> BASELINES =
             List.of(

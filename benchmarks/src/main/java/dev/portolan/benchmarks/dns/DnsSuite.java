@@ -1,12 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.Set;
-import java.util.function.Consumer;
-import java.util.Arrays;
-
 import dev.portolan.benchmarks.BenchmarkSuite;
-import dev.portolan.benchmarks.LoadGenerator;
+import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.control.store.InMemoryStore;
@@ -23,16 +18,15 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench dns}: the cost of one query, comparisons with other DNS servers,
@@ -41,35 +35,46 @@ import java.util.SplittableRandom;
 public final class DnsSuite implements BenchmarkSuite {
     private static final double GOAL_QUERY_NANOS = 2_000;
     private static final double GOAL_RESPONSES_PER_SECOND = 20_000;
-    
-@Override
+
+    @Override
     public String name() {
         return "dns";
     }
 
-    @Override public List<BenchmarkTool> requiredTools() { return List.of(BenchmarkTool.DNSPERF, BenchmarkTool.H2LOAD, BenchmarkTool.KNOTD, BenchmarkTool.NAMED, BenchmarkTool.NSD, BenchmarkTool.OPENSSL, BenchmarkTool.TASKSET); }
+    @Override
+    public List<BenchmarkTool> requiredTools() {
+        return List.of(
+                BenchmarkTool.DNSPERF,
+                BenchmarkTool.H2LOAD,
+                BenchmarkTool.KNOTD,
+                BenchmarkTool.NAMED,
+                BenchmarkTool.NSD,
+                BenchmarkTool.OPENSSL,
+                BenchmarkTool.TASKSET);
+    }
 
-@Override
+    @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         rows.accept(measureSingleQuery(quick));
-try (ScratchDirectory directory = ScratchDirectory.create("portolan-dns-")) {
+        try (ScratchDirectory directory = ScratchDirectory.create("portolan-dns-")) {
             rows.accept(measureLoopback(directory.path(), quick));
-compareWithOtherServers(directory.path(), quick, rows);
+            compareWithOtherServers(directory.path(), quick, rows);
             EndpointChurnBenchmark.measure(directory.path(), quick).forEach(rows);
             LargeCatalogBenchmark.measure(directory.path(), quick).forEach(rows);
             ColdStartBenchmark.measure(directory.path(), quick).forEach(rows);
         }
     }
 
-    private static void compareWithOtherServers(Path directory, boolean quick, Consumer<ResultRow> rows)
-            throws IOException {
+    private static void compareWithOtherServers(
+            Path directory, boolean quick, Consumer<ResultRow> rows) throws IOException {
         Optional<DnsServerProcess> echo = UdpEchoComparison.start(directory);
         try (ComparedDnsServers servers = ComparedDnsServers.start(directory)) {
             DnsServerProcess.pinLoadGenerator();
             UdpThroughputComparison.measure(servers, quick).forEach(rows);
             if (echo.isPresent()) {
                 rows.accept(UdpEchoComparison.measure(servers.file(), echo.get(), quick));
-                UdpLatencyComparison.compareWithEcho(servers.file(), echo.get(), quick).forEach(rows);
+                UdpLatencyComparison.compareWithEcho(servers.file(), echo.get(), quick)
+                        .forEach(rows);
             }
             UdpLatencyComparison.compareWithNsd(servers, quick).forEach(rows);
             ClientSubnetBenchmark.measure(servers, quick).forEach(rows);
@@ -100,9 +105,13 @@ compareWithOtherServers(directory.path(), quick, rows);
     }
 
     private static ResultRow measureLoopback(Path directory, boolean quick) throws Exception {
-byte[][] queries = new byte[SyntheticServices.SERVICES][];
-Arrays.setAll(queries, service -> SyntheticServices.query(0, service));
-var dnsperf = new Dnsperf(Dnsperf.writeQueries(directory.resolve("existing.queries"), queries), Dnsperf.CLIENTS, Set.of("NOERROR"));
+        byte[][] queries = new byte[SyntheticServices.SERVICES][];
+        Arrays.setAll(queries, service -> SyntheticServices.query(0, service));
+        var dnsperf =
+                new Dnsperf(
+                        Dnsperf.writeQueries(directory.resolve("existing.queries"), queries),
+                        Dnsperf.CLIENTS,
+                        Set.of("NOERROR"));
         try (InMemoryStore store = new InMemoryStore()) {
             SyntheticServices.writeTo(store);
             try (DnsServer server =
@@ -115,8 +124,14 @@ var dnsperf = new Dnsperf(Dnsperf.writeQueries(directory.resolve("existing.queri
                             new SplittableRandom(1))) {
                 SyntheticServices.awaitCatalog(server.catalog());
                 int port = server.addresses().values().iterator().next().getPort();
-var _ = dnsperf.run("udp", port, Duration.ofSeconds(quick ? 1 : 10));
-return ResultRow.of("UDP on loopback, %d names, %d clients that wait for each answer".formatted(SyntheticServices.SERVICES, Dnsperf.CLIENTS),
-dnsperf.run("udp", port, Duration.ofSeconds(quick ? 1 : 20)).perSecond(), "answers/s", new ResultRow.Goal.AtLeast(GOAL_RESPONSES_PER_SECOND));
-}}}
+                var _ = dnsperf.run("udp", port, Duration.ofSeconds(quick ? 1 : 10));
+                return ResultRow.of(
+                        "UDP on loopback, %d names, %d clients that wait for each answer"
+                                .formatted(SyntheticServices.SERVICES, Dnsperf.CLIENTS),
+                        dnsperf.run("udp", port, Duration.ofSeconds(quick ? 1 : 20)).perSecond(),
+                        "answers/s",
+                        new ResultRow.Goal.AtLeast(GOAL_RESPONSES_PER_SECOND));
+            }
+        }
+    }
 }

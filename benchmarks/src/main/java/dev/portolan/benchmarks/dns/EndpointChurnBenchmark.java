@@ -1,12 +1,12 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.benchmarks.dns.InterleavedRounds.RoundResult;
+import static dev.portolan.benchmarks.dns.InterleavedRounds.formatMedians;
 import static dev.portolan.benchmarks.dns.InterleavedRounds.median;
 import static dev.portolan.benchmarks.dns.InterleavedRounds.runRound;
-import static dev.portolan.benchmarks.dns.InterleavedRounds.formatMedians;
 
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.benchmarks.dns.InterleavedRounds.RoundResult;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -19,12 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.ToDoubleFunction;
 
 /**
  * A benchmark of a saturated single-core DNS server with and without {@link EndpointChurn}. It
@@ -48,7 +46,7 @@ final class EndpointChurnBenchmark {
     static List<ResultRow> measure(Path directory, boolean quick) throws Exception {
         UdpLoadGenerator generator = new UdpLoadGenerator();
         InterleavedRounds.Load load = (server, time) -> generator.run(server.ports().plain(), time);
-Duration duration = Duration.ofSeconds(quick ? 1 : 6);
+        Duration duration = Duration.ofSeconds(quick ? 1 : 6);
         int rounds = quick ? 1 : 7;
         List<RoundResult> withoutChurn = new ArrayList<>();
         List<RoundResult> withChurn = new ArrayList<>();

@@ -52,8 +52,7 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
         Duration before = server.process().cpuTime();
         ResponseCount responses = load.run(server, duration);
         double nanos = server.process().cpuTime().minus(before).toNanos();
-        return new RoundResult(
-                responses.perSecond(), nanos / 1e3 / responses.total());
+        return new RoundResult(responses.perSecond(), nanos / 1e3 / responses.total());
     }
 
     /** Returns a row with Portolan's throughput divided by the peer's. */
@@ -124,5 +123,6 @@ record InterleavedRounds(Map<String, List<RoundResult>> results) {
     }
 
     static <T> double median(List<T> values, ToDoubleFunction<T> metric) {
-        return Quantiles.median().compute(values.stream().mapToDouble(metric).toArray());}
+        return Quantiles.median().compute(values.stream().mapToDouble(metric).toArray());
+    }
 }

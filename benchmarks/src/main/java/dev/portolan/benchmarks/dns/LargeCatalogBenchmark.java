@@ -1,10 +1,8 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.benchmarks.ToolOutput;
-
-import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.benchmarks.ToolOutput;
 import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
@@ -19,21 +17,17 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
  * A benchmark of load time, memory and lookup time for a catalog of one million services with one
- * to five addresses each. A fresh JVM runs {@link #main} with the saved catalog file and the number of names as its arguments.
-*/
+ * to five addresses each. A fresh JVM runs {@link #main} with the saved catalog file and the number
+ * of names as its arguments.
+ */
 final class LargeCatalogBenchmark {
     private static final int NAMESPACES = 1_000;
     private static final int MEMBERS = 3;
@@ -42,34 +36,55 @@ final class LargeCatalogBenchmark {
     private static final double GOAL_BYTES_PER_NAME = 200;
     private static final double GOAL_LOOKUP_NANOS = 600;
     private static final double GOAL_LOAD_SECONDS = 3;
-    
-private LargeCatalogBenchmark() {}
+
+    private LargeCatalogBenchmark() {}
 
     static List<ResultRow> measure(Path directory, boolean quick) throws IOException {
-int count = quick ? 50_000 : 1_000_000;
-Path file = directory.resolve("names");
-try (CatalogCacheFile catalogFile = CatalogCacheFile.open(file)) { catalogFile.scheduleWrite(buildCatalog(count)); }
-ToolOutput output = ToolOutput.of(ChildProcess.javaCommand(ChildProcess.RESOLVER_JVM_OPTIONS, LargeCatalogBenchmark.class, List.of(file.toString(), Integer.toString(count))));
-String names = "%,d names".formatted(count);
-return List.of(
-ResultRow.of("memory for each of " + names + ", 3 addresses on average", output.number("bytesPerName=(\\S+)"), "bytes", new ResultRow.Goal.AtMost(GOAL_BYTES_PER_NAME)),
-ResultRow.of("a random one of " + names + ", from its name to its addresses", output.number("lookupNanos=(\\S+)"), "ns", new ResultRow.Goal.AtMost(GOAL_LOOKUP_NANOS)),
-ResultRow.of(names + " from the state on disk, in a new process", output.number("loadSeconds=(\\S+)"), "s", new ResultRow.Goal.AtMost(GOAL_LOAD_SECONDS)));
-}
+        int count = quick ? 50_000 : 1_000_000;
+        Path file = directory.resolve("names");
+        try (CatalogCacheFile catalogFile = CatalogCacheFile.open(file)) {
+            catalogFile.scheduleWrite(buildCatalog(count));
+        }
+        ToolOutput output =
+                ToolOutput.of(
+                        ChildProcess.javaCommand(
+                                ChildProcess.RESOLVER_JVM_OPTIONS,
+                                LargeCatalogBenchmark.class,
+                                List.of(file.toString(), Integer.toString(count))));
+        String names = "%,d names".formatted(count);
+        return List.of(
+                ResultRow.of(
+                        "memory for each of " + names + ", 3 addresses on average",
+                        output.number("bytesPerName=(\\S+)"),
+                        "bytes",
+                        new ResultRow.Goal.AtMost(GOAL_BYTES_PER_NAME)),
+                ResultRow.of(
+                        "a random one of " + names + ", from its name to its addresses",
+                        output.number("lookupNanos=(\\S+)"),
+                        "ns",
+                        new ResultRow.Goal.AtMost(GOAL_LOOKUP_NANOS)),
+                ResultRow.of(
+                        names + " from the state on disk, in a new process",
+                        output.number("loadSeconds=(\\S+)"),
+                        "s",
+                        new ResultRow.Goal.AtMost(GOAL_LOAD_SECONDS)));
+    }
 
-public static void main(String[] arguments) {
-int count = Integer.parseInt(arguments[1]);
-long before = usedHeap();
-long start = System.nanoTime();
-try (CatalogCacheFile catalogFile = CatalogCacheFile.open(Path.of(arguments[0]))) {
-ServiceCatalog catalog = catalogFile.read().orElseThrow();
-double seconds = (System.nanoTime() - start) / 1e9;
-double bytes = (double) (usedHeap() - before) / count;
-System.out.printf("loadSeconds=%s bytesPerName=%s lookupNanos=%s%n", seconds, bytes, measureLookupNanos(catalog, count));
-}
-}
+    public static void main(String[] arguments) {
+        int count = Integer.parseInt(arguments[1]);
+        long before = usedHeap();
+        long start = System.nanoTime();
+        try (CatalogCacheFile catalogFile = CatalogCacheFile.open(Path.of(arguments[0]))) {
+            ServiceCatalog catalog = catalogFile.read().orElseThrow();
+            double seconds = (System.nanoTime() - start) / 1e9;
+            double bytes = (double) (usedHeap() - before) / count;
+            System.out.printf(
+                    "loadSeconds=%s bytesPerName=%s lookupNanos=%s%n",
+                    seconds, bytes, measureLookupNanos(catalog, count));
+        }
+    }
 
-private static long usedHeap() {
+    private static long usedHeap() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }

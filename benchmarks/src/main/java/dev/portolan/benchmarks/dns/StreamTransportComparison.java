@@ -1,14 +1,11 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.Set;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.ResultRow;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * A comparison with other DNS servers of pipelined TCP and TLS throughput, and of the CPU cost of
@@ -20,24 +17,57 @@ final class StreamTransportComparison {
 
     private static final int PIPELINED_QUERIES = 800;
 
-private StreamTransportComparison() {}
+    private StreamTransportComparison() {}
 
-static void measure(ComparedDnsServers servers, Path directory, boolean quick, Consumer<ResultRow> rows) throws IOException {
-RoundTiming timing = RoundTiming.of(quick);
-DnsServerProcess portolan = servers.file();
-Path queries = Dnsperf.writeQueries(directory.resolve("mix.queries"), UdpLoadGenerator.queryMix());
-var dnsperf = new Dnsperf(queries, PIPELINED_QUERIES, Set.of("NOERROR", "NXDOMAIN"));
-InterleavedRounds.Load tcp = (server, duration) -> dnsperf.run("tcp", server.ports().plain(), duration);
-InterleavedRounds.Load tls = (server, duration) -> dnsperf.run("dot", server.ports().tls(), duration);
-rows.accept(compare(timing, tcp, portolan, servers.knot()).throughputRow("TCP, pipelined, as a multiple of ", portolan, servers.knot(), 4));
-rows.accept(compare(timing, tls, portolan, servers.nsd()).throughputRow("TLS, pipelined, as a multiple of ", portolan, servers.nsd(), 3));
-rows.accept(compare(timing, HandshakeLoadGenerator::runTls, portolan, servers.bind()).cpuEfficiencyRow("TLS handshakes per CPU-second, as a multiple of ", portolan, servers.bind(), 1));
-var httpsTiming = new RoundTiming(timing.warmUp().multipliedBy(HTTPS_WARM_UP_FACTOR), timing.roundDuration(), timing.rounds());
-rows.accept(compare(httpsTiming, HandshakeLoadGenerator::runHttps, portolan, servers.bind()).cpuEfficiencyRow("HTTPS connections with one query, per CPU-second, as a multiple of ", portolan, servers.bind(), 1));
-}
+    static void measure(
+            ComparedDnsServers servers, Path directory, boolean quick, Consumer<ResultRow> rows)
+            throws IOException {
+        RoundTiming timing = RoundTiming.of(quick);
+        DnsServerProcess portolan = servers.file();
+        Path queries =
+                Dnsperf.writeQueries(directory.resolve("mix.queries"), UdpLoadGenerator.queryMix());
+        var dnsperf = new Dnsperf(queries, PIPELINED_QUERIES, Set.of("NOERROR", "NXDOMAIN"));
+        InterleavedRounds.Load tcp =
+                (server, duration) -> dnsperf.run("tcp", server.ports().plain(), duration);
+        InterleavedRounds.Load tls =
+                (server, duration) -> dnsperf.run("dot", server.ports().tls(), duration);
+        rows.accept(
+                compare(timing, tcp, portolan, servers.knot())
+                        .throughputRow(
+                                "TCP, pipelined, as a multiple of ", portolan, servers.knot(), 4));
+        rows.accept(
+                compare(timing, tls, portolan, servers.nsd())
+                        .throughputRow(
+                                "TLS, pipelined, as a multiple of ", portolan, servers.nsd(), 3));
+        rows.accept(
+                compare(timing, HandshakeLoadGenerator::runTls, portolan, servers.bind())
+                        .cpuEfficiencyRow(
+                                "TLS handshakes per CPU-second, as a multiple of ",
+                                portolan,
+                                servers.bind(),
+                                1));
+        var httpsTiming =
+                new RoundTiming(
+                        timing.warmUp().multipliedBy(HTTPS_WARM_UP_FACTOR),
+                        timing.roundDuration(),
+                        timing.rounds());
+        rows.accept(
+                compare(httpsTiming, HandshakeLoadGenerator::runHttps, portolan, servers.bind())
+                        .cpuEfficiencyRow(
+                                "HTTPS connections with one query, per CPU-second, as a multiple of"
+                                        + " ",
+                                portolan,
+                                servers.bind(),
+                                1));
+    }
 
-private static InterleavedRounds compare(RoundTiming timing, InterleavedRounds.Load load, DnsServerProcess portolan, DnsServerProcess peer) throws IOException {
-var _ = load.run(portolan, timing.warmUp());
-return InterleavedRounds.run(timing.rounds(), timing.roundDuration(), load, portolan, peer);
-}
+    private static InterleavedRounds compare(
+            RoundTiming timing,
+            InterleavedRounds.Load load,
+            DnsServerProcess portolan,
+            DnsServerProcess peer)
+            throws IOException {
+        var _ = load.run(portolan, timing.warmUp());
+        return InterleavedRounds.run(timing.rounds(), timing.roundDuration(), load, portolan, peer);
+    }
 }

@@ -1,11 +1,7 @@
 package dev.portolan.benchmarks.dns;
 
 import dev.portolan.benchmarks.BenchmarkTool;
-
 import dev.portolan.benchmarks.ResultRow;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,14 +26,17 @@ final class UdpEchoComparison {
      */
     static Optional<DnsServerProcess> start(Path directory) throws IOException {
         Optional<String> missing = BenchmarkTool.describeMissing(List.of(BenchmarkTool.CC));
-if (missing.isPresent()) { System.err.println("skipping the C echo rows: " + missing.get()); return Optional.empty(); }
-Path source = directory.resolve("echo.c");
+        if (missing.isPresent()) {
+            System.err.println("skipping the C echo rows: " + missing.get());
+            return Optional.empty();
+        }
+        Path source = directory.resolve("echo.c");
         try (InputStream in = UdpEchoComparison.class.getResourceAsStream("echo.c")) {
             Files.write(source, Objects.requireNonNull(in, "echo.c").readAllBytes());
         }
         Path program = directory.resolve("echo");
         var _ = BenchmarkTool.CC.run("-O2", "-o", program.toString(), source.toString());
-var ports = DnsServerProcess.ListenPorts.findFree();
+        var ports = DnsServerProcess.ListenPorts.findFree();
         return Optional.of(
                 DnsServerProcess.start(
                         "C echo",

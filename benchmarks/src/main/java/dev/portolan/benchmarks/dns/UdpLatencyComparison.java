@@ -39,8 +39,7 @@ final class UdpLatencyComparison {
         DnsServerProcess nsd = servers.nsd();
         DnsServerProcess file = servers.file();
         double rate =
-                new UdpLoadGenerator().run(nsd.ports().plain(), timing.roundDuration())
-                        .perSecond()
+                new UdpLoadGenerator().run(nsd.ports().plain(), timing.roundDuration()).perSecond()
                         / 2;
         var generator = new FixedRateUdpGenerator();
         List<int[]> portolanRounds = new ArrayList<>();
@@ -81,9 +80,7 @@ final class UdpLatencyComparison {
                                                 / 1e3))));
     }
 
-    /**
-     * Sends the same queries to both servers simultaneously, for ten minutes in a full run.
-*/
+    /** Sends the same queries to both servers simultaneously, for ten minutes in a full run. */
     static List<ResultRow> compareWithEcho(
             DnsServerProcess portolan, DnsServerProcess echo, boolean quick) throws IOException {
         var generator = new FixedRateUdpGenerator();

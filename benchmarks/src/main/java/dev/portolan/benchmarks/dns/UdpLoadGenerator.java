@@ -1,7 +1,5 @@
 package dev.portolan.benchmarks.dns;
 
-import dev.portolan.daemon.Portolan;
-
 import dev.portolan.dns.socket.UdpSocket;
 
 import java.io.IOException;
@@ -16,7 +14,8 @@ import java.util.SplittableRandom;
 /**
  * A closed-loop DNS load generator over UDP: each response triggers the next query. In the default
  * mix, 80 % of the queries find an address, 10 % get NXDOMAIN and 10 % NODATA. It uses one thread
- * and batched I/O, so that it costs less than any server under test. dnsperf cannot replace it: on one core, dnsperf saturates before Portolan does.
+ * and batched I/O, so that it costs less than any server under test. dnsperf cannot replace it: on
+ * one core, dnsperf saturates before Portolan does.
  */
 final class UdpLoadGenerator {
     private static final int QUERY_COUNT = 0x10000;
@@ -95,7 +94,8 @@ final class UdpLoadGenerator {
     private ResponseCount run(List<UdpSocket> sockets, InetSocketAddress server, Duration duration)
             throws IOException {
         long responses = 0;
-        long start = System.nanoTime(); long now = start;
+        long start = System.nanoTime();
+        long now = start;
         long end = now + duration.toNanos();
         long lastResponseAt = now - LOSS_TIMEOUT.toNanos();
         while (now < end) {

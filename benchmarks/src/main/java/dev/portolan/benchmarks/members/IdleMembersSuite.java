@@ -1,14 +1,11 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
 
 import java.time.Duration;
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench members-idle}: the daemon's CPU and memory use with many idle
@@ -42,12 +39,14 @@ public final class IdleMembersSuite implements BenchmarkSuite {
             }
             String label =
                     count + " idle simulated members (heartbeats, no latency reports), daemon's ";
-            rows.accept(ResultRow.of(
+            rows.accept(
+                    ResultRow.of(
                             label + "CPU",
                             percent,
                             "% of a core",
                             new ResultRow.Goal.AtMost(GOAL_CORE_PERCENT)));
-rows.accept(ResultRow.of(
+            rows.accept(
+                    ResultRow.of(
                             label + "resident memory",
                             daemon.residentMebibytes(),
                             "MiB",

@@ -1,8 +1,5 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
@@ -19,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench members-lost}: the time from declaring a member cluster lost

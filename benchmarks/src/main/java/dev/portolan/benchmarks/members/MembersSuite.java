@@ -1,14 +1,10 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench members}. It measures one simulated member cluster over HTTP with
@@ -19,7 +15,9 @@ import java.util.Optional;
  * those exist, and otherwise our own.
  */
 public final class MembersSuite implements BenchmarkSuite {
-    private static final String KARMADA = "not comparable, one simulated member here; Karmada v1.3 with 100 clusters, published: ";
+    private static final String KARMADA =
+            "not comparable, one simulated member here; Karmada v1.3 with 100 clusters, published:"
+                    + " ";
     private static final double KARMADA_APPLY_P50_MILLIS = 706;
     private static final double KARMADA_APPLY_P99_MILLIS = 1_298;
     private static final double KARMADA_JOIN_P50_MILLIS = 5_356;

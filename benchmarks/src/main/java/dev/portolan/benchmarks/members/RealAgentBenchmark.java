@@ -1,16 +1,13 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.model.fixture.LabLayout;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A benchmark of the agent in the real clusters of the {@link BenchmarkLab}: its idle CPU and
@@ -21,13 +18,15 @@ record RealAgentBenchmark(BenchmarkLab lab, boolean quick) {
     private static final double GOAL_CORE_PERCENT = 2;
     private static final double GOAL_JOIN_SECONDS = 30;
 
-    void measure( Consumer<ResultRow> rows) throws Exception {
-        measureIdle(Duration.ofSeconds(quick ? 5 : 40)).forEach(rows); int joins = quick ? 1 : 3;
+    void measure(Consumer<ResultRow> rows) throws Exception {
+        measureIdle(Duration.ofSeconds(quick ? 5 : 40)).forEach(rows);
+        int joins = quick ? 1 : 3;
         double seconds = LatencySamples.collect(0, joins, _ -> joinMillis()).quantile(0.5) / 1000;
         rows.accept(
                 ResultRow.of(
                         "join of a real cluster until it is Ready with its agent (image already on"
-                                + " the node), median of " + joins,
+                                + " the node), median of "
+                                + joins,
                         seconds,
                         "s",
                         new ResultRow.Goal.AtMost(GOAL_JOIN_SECONDS)));

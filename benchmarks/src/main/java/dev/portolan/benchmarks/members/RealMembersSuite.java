@@ -1,13 +1,9 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench members-real}: propagation and agent benchmarks on the real
@@ -22,5 +18,8 @@ public final class RealMembersSuite implements BenchmarkSuite {
     @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
         try (BenchmarkLab lab = BenchmarkLab.open()) {
-            new RealPropagationBenchmark(lab, quick).measure(rows); new RealAgentBenchmark(lab, quick).measure(rows); }}
+            new RealPropagationBenchmark(lab, quick).measure(rows);
+            new RealAgentBenchmark(lab, quick).measure(rows);
+        }
+    }
 }

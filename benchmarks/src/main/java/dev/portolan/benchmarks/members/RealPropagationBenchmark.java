@@ -1,8 +1,5 @@
 package dev.portolan.benchmarks.members;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.ResultRow;
 
 import java.io.IOException;
@@ -15,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,7 +37,6 @@ final class RealPropagationBenchmark {
                     "apiserver_request_total\\{.*,resource=\"(?:secrets|serviceaccounts|services|deployments)\".*subresource=\"\",verb=\"(?:APPLY|PATCH|PUT|POST|DELETE)\".*}"
                         + " (\\S+)");
 
-    
     private static final String POLICY =
             """
             apiVersion: portolan.dev/v1alpha1
@@ -74,13 +71,14 @@ final class RealPropagationBenchmark {
      */
     private final Duration settleTime;
 
-private final BenchmarkLab lab;
+    private final BenchmarkLab lab;
     private final int applications;
     private final String manifests;
     private final String federatedNamespace = "bench-" + ProcessHandle.current().pid();
     private final String directNamespace = federatedNamespace + "-direct";
 
-    RealPropagationBenchmark(BenchmarkLab lab, boolean quick) { this.settleTime = Duration.ofSeconds(quick ? 2 : 30);
+    RealPropagationBenchmark(BenchmarkLab lab, boolean quick) {
+        this.settleTime = Duration.ofSeconds(quick ? 2 : 30);
         this.lab = lab;
         this.applications = (quick ? 20 : 500) / COLLECTIONS.size();
         this.manifests =
@@ -89,7 +87,7 @@ private final BenchmarkLab lab;
                         .collect(Collectors.joining());
     }
 
-    void measure( Consumer<ResultRow> rows) throws Exception {
+    void measure(Consumer<ResultRow> rows) throws Exception {
         lab.kubectl(BenchmarkLab.CONTROL, "create", "namespace", federatedNamespace);
         try {
             for (String member : BenchmarkLab.MEMBERS) {
@@ -99,7 +97,8 @@ private final BenchmarkLab lab;
             double kubectlSeconds = secondsWithKubectl();
             double portolanSeconds = secondsWithPortolan();
             int objects = applications * COLLECTIONS.size();
-            rows.accept(new ResultRow(
+            rows.accept(
+                    new ResultRow(
                             objects + " objects to 3 real members, from the start of kubectl apply",
                             portolanSeconds / kubectlSeconds,
                             "of kubectl's time",
@@ -107,7 +106,8 @@ private final BenchmarkLab lab;
                             Optional.of(
                                     "kubectl apply --server-side to each in turn: %.1f s; Portolan: %.1f s"
                                             .formatted(kubectlSeconds, portolanSeconds))));
-rows.accept(ResultRow.of(
+            rows.accept(
+                    ResultRow.of(
                             "restart of the control node with those objects in place, counted by"
                                     + " the members",
                             writesAfterRestart(),

@@ -1,8 +1,5 @@
 package dev.portolan.benchmarks.placement;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 
@@ -14,11 +11,10 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 import org.openjdk.jmh.util.Statistics;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench placement}: decision latency, bulk placement, the scheduling
@@ -52,7 +48,8 @@ public final class PlacementSuite implements BenchmarkSuite {
                         new ResultRow.Goal.AtMost(GOAL_P99_MICROS)));
         rows.accept(
                 ResultRow.of(
-                        "decision time per cluster with 10,000 clusters, as a multiple of that with 100",
+                        "decision time per cluster with 10,000 clusters, as a multiple of that with"
+                                + " 100",
                         percentileMicros(decisions, 10_000, 50)
                                 / percentileMicros(decisions, 100, 50)
                                 / 100,

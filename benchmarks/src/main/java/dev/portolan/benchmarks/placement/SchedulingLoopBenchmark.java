@@ -1,9 +1,5 @@
 package dev.portolan.benchmarks.placement;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-import dev.portolan.benchmarks.BenchmarkPoller;
-
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.admission.BuiltInAdmissionChecks;
 import dev.portolan.api.grpc.GrpcApiServer;
@@ -16,6 +12,7 @@ import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
+import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.LoadGenerator;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -54,6 +51,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -159,7 +157,8 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
             var _ = small.placeAll(SHOP, 1_000);
             rows.accept(
                     ResultRow.of(
-                            "the busiest of 100 clusters is lost, until its share of 1,000 workloads is placed elsewhere",
+                            "the busiest of 100 clusters is lost, until its share of 1,000"
+                                    + " workloads is placed elsewhere",
                             small.medianFailoverSeconds(),
                             "s",
                             new ResultRow.Goal.AtMost(1)));
@@ -367,9 +366,10 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
     }
 
     private static void await(String description, BooleanSupplier condition) {
-        BenchmarkPoller.untilTrue(TIMEOUT, Duration.ofMillis(20), description, condition); }
+        BenchmarkPoller.untilTrue(TIMEOUT, Duration.ofMillis(20), description, condition);
+    }
 
-private static String deployment(Namespace namespace, String name) {
+    private static String deployment(Namespace namespace, String name) {
         return """
         {"apiVersion": "apps/v1", "kind": "Deployment",
          "metadata": {"name": "%1$s", "namespace": "%2$s", "labels": {"app": "%1$s"}},

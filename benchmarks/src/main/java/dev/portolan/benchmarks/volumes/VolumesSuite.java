@@ -1,8 +1,5 @@
 package dev.portolan.benchmarks.volumes;
 
-import dev.portolan.benchmarks.BenchmarkTool;
-import java.util.function.Consumer;
-
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -27,11 +24,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -110,7 +107,8 @@ public final class VolumesSuite implements BenchmarkSuite {
             CopyResult first = pair.replicate(1);
             return List.of(
                     ResultRow.of(
-                            "%d files of 4 KiB: from the snapshot to a durable copy".formatted(files),
+                            "%d files of 4 KiB: from the snapshot to a durable copy"
+                                    .formatted(files),
                             files / (first.snapshotSeconds() + first.transferSeconds()),
                             "files/s",
                             new ResultRow.Goal.AtLeast(1_000)));

@@ -67,10 +67,12 @@ public final class ApiChaos implements Callable<Integer> {
         var file = new FuzzResults(run.results(), "inputs", "covered edges", "seconds");
         Set<Long> passedSeeds = run.resumes() ? file.passedSeeds() : Set.of();
         String commit = GitCommit.describe();
-        for (long seed = 1; (seed - 1) * INPUTS_PER_SEED < inputs ; seed++) {
+        for (long seed = 1; (seed - 1) * INPUTS_PER_SEED < inputs; seed++) {
             if (!passedSeeds.contains(seed) && run.tryStartSeed() && !runSeed(seed, file, commit)) {
                 return 1;
-            } } return run.finish(spec.commandLine().getOut(), 0);
+            }
+        }
+        return run.finish(spec.commandLine().getOut(), 0);
     }
 
     /** Fuzzes with one seed, records the result, and returns true if there was no finding. */

@@ -2,7 +2,6 @@ package dev.portolan.chaos.control;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import java.util.Objects;
 
 import dev.portolan.chaos.control.process.ControlProcess;
 import dev.portolan.chaos.disk.FaultyDisk;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -162,7 +162,8 @@ final class ChaosCluster implements AutoCloseable {
     /** Deletes a node's data without changing the membership. The node must not be running. */
     void wipe(int node) throws IOException {
         Files.createDirectories(dataDirectory(node));
-        MoreFiles.deleteDirectoryContents(dataDirectory(node), RecursiveDeleteOption.ALLOW_INSECURE);
+        MoreFiles.deleteDirectoryContents(
+                dataDirectory(node), RecursiveDeleteOption.ALLOW_INSECURE);
     }
 
     /** Wipes a node and makes its later starts wait to be added to the cluster. */
@@ -297,5 +298,4 @@ final class ChaosCluster implements AutoCloseable {
     private static String formatAddress(ChaosNetwork.Address address) {
         return address.host() + ":" + address.port();
     }
-
-    }
+}

@@ -105,7 +105,10 @@ public final class ChaosRound {
             } catch (ClusterStuckException e) {
                 anomalies.add("stuck: " + e.getMessage());
             } catch (IOException e) {
-                anomalies.add("the round was aborted: " + e); } finally { workload.stop(); }
+                anomalies.add("the round was aborted: " + e);
+            } finally {
+                workload.stop();
+            }
         }
         int operations =
                 history.registers().values().stream().mapToInt(List::size).sum()

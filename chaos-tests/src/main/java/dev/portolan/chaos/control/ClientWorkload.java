@@ -81,7 +81,10 @@ final class ClientWorkload {
      * more. Later calls do nothing.
      */
     void stop() throws InterruptedException {
-        if (stopped) { return; } stopped = true;
+        if (stopped) {
+            return;
+        }
+        stopped = true;
         for (Thread thread : threads) {
             if (!thread.join(STOP_TIMEOUT)) {
                 throw new IllegalStateException("a client did not stop in time");

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -139,7 +138,8 @@ public final class ControlChaos implements Callable<Integer> {
         try (ExecutorService executor = Executors.newFixedThreadPool(parallel)) {
             for (long roundSeed : seeds()) {
                 FaultKind faultKind = kindForSeed(roundSeed);
-                if ((run.resumes() && file.hasPassed(engine, faultKind, roundSeed)) || !faultKind.isSupportedBy(engine)) {
+                if ((run.resumes() && file.hasPassed(engine, faultKind, roundSeed))
+                        || !faultKind.isSupportedBy(engine)) {
                     continue;
                 }
                 if (faultKind.needsPreloadLibrary() && library.isEmpty()) {

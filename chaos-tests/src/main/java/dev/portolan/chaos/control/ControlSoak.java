@@ -1,7 +1,6 @@
 package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.fuzz.TsvFile;
-import java.util.List;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,8 +11,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
@@ -65,9 +64,18 @@ public final class ControlSoak implements Callable<Integer> {
     private void appendResult(SoakRun.Outcome outcome, boolean passed)
             throws IOException, InterruptedException {
         String details = passed ? outcome.finalUsage() : String.join("; ", outcome.violations());
-new TsvFile(results, HEADER).append(List.of(passed ? "ok" : "ANOMALY", minutes, outcome.written(), outcome.failed(), GitCommit.describe(), details)); }
+        new TsvFile(results, HEADER)
+                .append(
+                        List.of(
+                                passed ? "ok" : "ANOMALY",
+                                minutes,
+                                outcome.written(),
+                                outcome.failed(),
+                                GitCommit.describe(),
+                                details));
+    }
 
-private static void print(PrintWriter out, String line) {
+    private static void print(PrintWriter out, String line) {
         out.println(line);
         out.flush();
     }

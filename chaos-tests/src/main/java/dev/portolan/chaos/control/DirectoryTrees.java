@@ -6,7 +6,6 @@ import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -29,5 +28,4 @@ public final class DirectoryTrees {
                     .toList();
         }
     }
-
-    }
+}

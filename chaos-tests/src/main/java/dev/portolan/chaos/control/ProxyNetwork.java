@@ -1,7 +1,5 @@
 package dev.portolan.chaos.control;
 
-import java.util.Objects;
-
 import static dev.portolan.chaos.control.ChaosCluster.ALL_NODES;
 
 import java.io.IOException;
@@ -17,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -67,7 +66,8 @@ final class ProxyNetwork implements ChaosNetwork {
     @Override
     public Address peerAddress(int from, int to) {
         return new Address(
-                LOOPBACK, Objects.requireNonNull(listeners.get(new Direction(from, to))).getLocalPort());
+                LOOPBACK,
+                Objects.requireNonNull(listeners.get(new Direction(from, to))).getLocalPort());
     }
 
     @Override
@@ -121,7 +121,9 @@ final class ProxyNetwork implements ChaosNetwork {
     private void proxy(Socket inbound, Direction direction) {
         Direction reverse = new Direction(direction.to(), direction.from());
         openSockets.add(inbound);
-        Socket outbound = new Socket(); try (inbound; outbound) {
+        Socket outbound = new Socket();
+        try (inbound;
+                outbound) {
             openSockets.add(outbound);
             awaitUnblocked(List.of(direction, reverse));
             outbound.connect(
@@ -139,7 +141,8 @@ final class ProxyNetwork implements ChaosNetwork {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            openSockets.remove(inbound); openSockets.remove(outbound);
+            openSockets.remove(inbound);
+            openSockets.remove(outbound);
         }
     }
 
@@ -181,5 +184,4 @@ final class ProxyNetwork implements ChaosNetwork {
             wait();
         }
     }
-
-    }
+}

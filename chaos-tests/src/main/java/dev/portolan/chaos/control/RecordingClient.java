@@ -77,7 +77,7 @@ final class RecordingClient implements AutoCloseable {
 
     /** Creates a register or list, and returns true if the key is now known to exist. */
     boolean create(String key) {
-        String value =  uniqueValue();
+        String value = uniqueValue();
         Response response = call("create " + key + " " + value);
         if (response.hasStatus("written")) {
             recordAcknowledged(key, value, response);

@@ -1,12 +1,11 @@
 package dev.portolan.chaos.control;
 
-import java.util.concurrent.locks.LockSupport;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /** The load of a soak test: writers that overwrite a fixed set of keys at a constant rate. */
 final class SteadyLoad {
@@ -69,7 +68,9 @@ final class SteadyLoad {
                     Thread.sleep(Duration.ofNanos(Math.max(0, nextWriteNanos - System.nanoTime())));
                 }
             } catch (IOException e) {
-                failed.incrementAndGet(); count++; LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
+                failed.incrementAndGet();
+                count++;
+                LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;

@@ -1,7 +1,7 @@
 package dev.portolan.chaos.disk;
 
-import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +82,7 @@ final class DirectoryRollback {
         if (remove.isDirectory()) {
             Files.createDirectory(file);
             // Older records refer to the directory by the inode that it had then.
-byInode.put(remove.inode(), file);
+            byInode.put(remove.inode(), file);
         } else {
             Files.createLink(file, retainedDirectory.resolve(Long.toString(remove.inode())));
         }
@@ -103,17 +102,23 @@ byInode.put(remove.inode(), file);
         if (rename.replacedInode() != 0) {
             Files.createLink(to, retainedDirectory.resolve(Long.toString(rename.replacedInode())));
         }
-        byInode.replaceAll((_, path) -> path.startsWith(to) ? from.resolve(to.relativize(path)) : path);
-}
+        byInode.replaceAll(
+                (_, path) -> path.startsWith(to) ? from.resolve(to.relativize(path)) : path);
+    }
 
-private boolean hasRecordedInode(Path path, long recorded) throws IOException {
-return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) ? path.equals(byInode.get(recorded)) : inode(path) == recorded;
-}
+    private boolean hasRecordedInode(Path path, long recorded) throws IOException {
+        return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                ? path.equals(byInode.get(recorded))
+                : inode(path) == recorded;
+    }
 
-static void deleteTree(Path root) throws IOException {
-        if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) { MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE); } }
+    static void deleteTree(Path root) throws IOException {
+        if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+            MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
 
-private Map<Long, Path> indexByInode() throws IOException {
+    private Map<Long, Path> indexByInode() throws IOException {
         Map<Long, Path> paths = new HashMap<>();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.toList()) {

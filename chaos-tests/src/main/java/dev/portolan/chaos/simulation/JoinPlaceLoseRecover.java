@@ -19,7 +19,8 @@ import java.util.random.RandomGenerator;
 public final class JoinPlaceLoseRecover implements SimulationScenario {
     private static final Duration JOIN_PHASE = Duration.ofSeconds(30);
     private static final int PLACEMENT_PHASE_STEPS = 25;
-    private static final int FAULT_PHASE_STEPS = 40; private static final int MAX_OUTAGE_SECONDS = 120;
+    private static final int FAULT_PHASE_STEPS = 40;
+    private static final int MAX_OUTAGE_SECONDS = 120;
 
     @Override
     public String name() {
@@ -183,16 +184,18 @@ public final class JoinPlaceLoseRecover implements SimulationScenario {
     }
 
     /**
-     * Stops injecting faults and reconnects the members. One run in three then loses the first member permanently, if member failures are enabled.
-*/
-private static void recover(PlacementSimulation.World world) {
-boolean oneStaysLost = world.faultTrigger().fires(SimulatedFault.MEMBERS_FAIL, 3);
-world.faultTrigger().disable();
-List<MemberModel> members = world.fleet().members();
-members.forEach(member -> reconnect(world, member));
-if (oneStaysLost) {
-// Let the scheduled reconnections pass, or one of them would undo the loss.
-world.clock().advance(Duration.ofSeconds(MAX_OUTAGE_SECONDS));
-fail(world, members.getFirst(), world.random().nextBoolean());
-}}
+     * Stops injecting faults and reconnects the members. One run in three then loses the first
+     * member permanently, if member failures are enabled.
+     */
+    private static void recover(PlacementSimulation.World world) {
+        boolean oneStaysLost = world.faultTrigger().fires(SimulatedFault.MEMBERS_FAIL, 3);
+        world.faultTrigger().disable();
+        List<MemberModel> members = world.fleet().members();
+        members.forEach(member -> reconnect(world, member));
+        if (oneStaysLost) {
+            // Let the scheduled reconnections pass, or one of them would undo the loss.
+            world.clock().advance(Duration.ofSeconds(MAX_OUTAGE_SECONDS));
+            fail(world, members.getFirst(), world.random().nextBoolean());
+        }
+    }
 }

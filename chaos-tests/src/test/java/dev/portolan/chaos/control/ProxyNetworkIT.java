@@ -17,7 +17,8 @@ import java.net.SocketTimeoutException;
 
 /** Tests the proxies with an echo server as node 1 and its client as node 2. */
 class ProxyNetworkIT {
-    private static final int READ_TIMEOUT_MILLIS = 30_000; private static final int SILENCE_MILLIS = 300;
+    private static final int READ_TIMEOUT_MILLIS = 30_000;
+    private static final int SILENCE_MILLIS = 300;
 
     private ProxyNetwork network;
     private ServerSocket echoServer;
@@ -85,11 +86,12 @@ class ProxyNetworkIT {
     }
 
     private void assertNoEcho(int value) throws IOException {
-client.setSoTimeout(SILENCE_MILLIS);
-assertThatThrownBy(() -> roundTrip(value)).isInstanceOf(SocketTimeoutException.class);
-client.setSoTimeout(READ_TIMEOUT_MILLIS); }
+        client.setSoTimeout(SILENCE_MILLIS);
+        assertThatThrownBy(() -> roundTrip(value)).isInstanceOf(SocketTimeoutException.class);
+        client.setSoTimeout(READ_TIMEOUT_MILLIS);
+    }
 
-private int roundTrip(int value) throws IOException {
+    private int roundTrip(int value) throws IOException {
         client.getOutputStream().write(value);
         return client.getInputStream().read();
     }

@@ -106,7 +106,9 @@ final class PlacePermissionTest {
     @Test
     void adoptionNeedsPermission() {
         asTenant(harness -> {
-            harness.allowViolation("web-deployment has 0 of 2 replicas placed"); harness.put(MemberClusterFixture.aCluster("old")
+            harness.allowViolation("web-deployment has 0 of 2 replicas placed");
+            harness.put(
+                    MemberClusterFixture.aCluster("old")
                             .document()
                             .edit(root ->
                                     root.withObject("/status/adoptable")
@@ -119,7 +121,8 @@ final class PlacePermissionTest {
     @Test
     void aPolicyWithoutAnAuthorPlacesWorkloadsButNoBindings() {
         asTenant(harness -> {
-            harness.allowViolation("place-rolebinding still exists"); harness.put(aPolicy("all").document());
+            harness.allowViolation("place-rolebinding still exists");
+            harness.put(aPolicy("all").document());
             harness.put(
                     aPolicy("old")
                             .selecting("rbac.authorization.k8s.io/v1", "RoleBinding")
@@ -139,7 +142,8 @@ final class PlacePermissionTest {
     @Test
     void preemptionNamesNoWorkloadOfAnotherNamespace() {
         ScenarioHarness.run(harness -> {
-            harness.allowFullPreemption("web"); harness.join("fra", 1);
+            harness.allowFullPreemption("web");
+            harness.join("fra", 1);
             harness.put(deployment("web", 1, "900m", "low"));
             harness.settle();
             harness.put(aPolicy("all").inNamespace("bank").document());

@@ -80,7 +80,8 @@ final class PreemptionTest {
                     harness.put(deployment("batch", 9, "900m", "low"));
                     harness.settle();
 
-                    harness.allowFullPreemption("batch"); for (int i = 0; i < 4; i++) {
+                    harness.allowFullPreemption("batch");
+                    for (int i = 0; i < 4; i++) {
                         harness.put(deployment("bank" + i, 1, "900m", "high"));
                         harness.settle();
                         assertThat(harness.replicasByCluster("bank" + i))

@@ -1,8 +1,5 @@
 package dev.portolan.chaos.simulation;
 
-import java.util.ArrayList;
-import java.util.List;
-
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +20,8 @@ import dev.portolan.scheduler.Scheduler;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -55,9 +54,11 @@ final class ScenarioHarness {
                     "PriorityClass",
                     ResourceType.PRIORITY_CLASSES);
 
-    private final PlacementSimulation.World world; private final List<String> allowedViolations;
+    private final PlacementSimulation.World world;
+    private final List<String> allowedViolations;
 
-    private ScenarioHarness(PlacementSimulation.World world, List<String> allowedViolations) { this.allowedViolations = allowedViolations;
+    private ScenarioHarness(PlacementSimulation.World world, List<String> allowedViolations) {
+        this.allowedViolations = allowedViolations;
         this.world = world;
     }
 
@@ -66,7 +67,8 @@ final class ScenarioHarness {
     }
 
     static void run(EnabledFaults faults, long seed, Consumer<ScenarioHarness> steps) {
-        List<String> allowed = new ArrayList<>(); SimulationScenario scenario =
+        List<String> allowed = new ArrayList<>();
+        SimulationScenario scenario =
                 new SimulationScenario() {
                     @Override
                     public String name() {
@@ -92,16 +94,23 @@ final class ScenarioHarness {
                         new PlacementSimulation(Scheduler.standard(), faults)
                                 .run(scenario, seed)
                                 .violations())
-                .filteredOn(violation -> allowed.stream().noneMatch(violation::contains)).isEmpty(); }
+                .filteredOn(violation -> allowed.stream().noneMatch(violation::contains))
+                .isEmpty();
+    }
 
-/** Accepts invariant violations whose message contains the text. The invariants model only Deployments, and neither preemption nor RBAC. Every other violation fails the test. */
-void allowViolation(String text) { allowedViolations.add(text); }
+    /**
+     * Accepts invariant violations whose message contains the text. The invariants model only
+     * Deployments, and neither preemption nor RBAC. Every other violation fails the test.
+     */
+    void allowViolation(String text) {
+        allowedViolations.add(text);
+    }
 
-/** Accepts that a Deployment loses all of its replicas. */
-void allowFullPreemption(String deployment) {
-allowViolation("shop/" + deployment + "-deployment lost its last copy");
-allowViolation("shop/" + deployment + "-deployment was stopped");
-}
+    /** Accepts that a Deployment loses all of its replicas. */
+    void allowFullPreemption(String deployment) {
+        allowViolation("shop/" + deployment + "-deployment lost its last copy");
+        allowViolation("shop/" + deployment + "-deployment was stopped");
+    }
 
     /** Joins a member with the given number of single-core nodes. */
     void join(String name, int nodes) {

@@ -1,7 +1,7 @@
 package dev.portolan.replication.generation;
 
-import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -119,14 +119,23 @@ public final class DurableFileOps {
     /** Deletes a directory tree if it exists, without following symbolic links. */
     static void deleteRecursively(Path root) throws IOException {
         if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
-            MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE); } }
+            MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
 
-/** Deletes everything inside a directory, without following symbolic links. A root that is not a directory is itself deleted. */
-static void deleteContents(Path root) throws IOException {
-if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) { MoreFiles.deleteDirectoryContents(root, RecursiveDeleteOption.ALLOW_INSECURE); } else { Files.delete(root); }
-}
+    /**
+     * Deletes everything inside a directory, without following symbolic links. A root that is not a
+     * directory is itself deleted.
+     */
+    static void deleteContents(Path root) throws IOException {
+        if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+            MoreFiles.deleteDirectoryContents(root, RecursiveDeleteOption.ALLOW_INSECURE);
+        } else {
+            Files.delete(root);
+        }
+    }
 
-static int permissions(Path path) throws IOException {
+    static int permissions(Path path) throws IOException {
         PosixFileAttributeView view =
                 Files.getFileAttributeView(
                         path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

@@ -95,5 +95,4 @@ final class MoverHandshake {
     private byte[] proof(byte[]... parts) {
         return key.map(secret -> secret.sign(parts)).orElseGet(() -> new byte[0]);
     }
-
 }

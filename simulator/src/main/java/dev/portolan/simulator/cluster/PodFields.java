@@ -6,14 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -122,12 +118,10 @@ final class PodFields {
         return claims;
     }
 
-
     /** Returns {@code status.startTime}, or empty until the kubelet has accepted the pod. */
     static Optional<Instant> startedAt(StoredObject pod) {
         return pod.content().optionalText("status", "startTime").map(Instant::parse);
     }
-
 
     private static ResourceVector containerRequests(JsonNode container) {
         Map<String, String> requests = new HashMap<>();

@@ -1,14 +1,11 @@
 package dev.portolan.simulator.cluster;
 
-import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.io.MoreFiles;
-
-import org.jspecify.annotations.Nullable;
+import com.google.common.io.RecursiveDeleteOption;
 
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
@@ -82,5 +79,8 @@ final class VolumeDirectories {
     }
 
     private static void deleteRecursively(Path root) throws IOException {
-        if (Files.exists(root)) { MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE); } }
+        if (Files.exists(root)) {
+            MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
 }

@@ -29,7 +29,7 @@ public final class PodJournals implements AutoCloseable {
     private final PauseLock pauseLock;
     private final InstantSource clock;
     private final Map<JournalingPod, WriterThread> writers = new HashMap<>();
-    
+
     private final AtomicLong deniedCount = new AtomicLong();
     private volatile WriteGate gate = WriteGate.OPEN;
 
@@ -108,9 +108,12 @@ public final class PodJournals implements AutoCloseable {
     }
 
     private void count(WriteGate.Permit permit) {
-        if (permit instanceof WriteGate.Denied) { deniedCount.incrementAndGet(); } }
+        if (permit instanceof WriteGate.Denied) {
+            deniedCount.incrementAndGet();
+        }
+    }
 
-private record WriterThread(PodJournalWriter writer, Thread thread) {
+    private record WriterThread(PodJournalWriter writer, Thread thread) {
         void stop() {
             writer.close();
             thread.interrupt();

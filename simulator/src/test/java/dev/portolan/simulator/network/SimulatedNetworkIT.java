@@ -62,8 +62,7 @@ class SimulatedNetworkIT {
         assertThat(network.roundTripMillis(FRANKFURT, OREGON)).isEqualTo(157.6, within(0.1));
         assertThat(measureRoundTripMillis("127.50.1.1")).isGreaterThanOrEqualTo(157.6);
         double controlMillis = network.roundTripMillis(SimulatedNetwork.CONTROL, OREGON);
-        assertThat(measureRoundTripMillis("127.0.0.1"))
-                .isGreaterThanOrEqualTo(controlMillis);
+        assertThat(measureRoundTripMillis("127.0.0.1")).isGreaterThanOrEqualTo(controlMillis);
     }
 
     @Test
@@ -82,12 +81,12 @@ class SimulatedNetworkIT {
     void delayChangesApplyToOpenConnections() throws IOException {
         try (Socket socket = connect("127.50.1.1")) {
             network.setRoundTrip(FRANKFURT, OREGON, 20);
-assertThat(measureRoundTripMillis(socket)).isGreaterThanOrEqualTo(20);
-network.scaleDelay(OREGON, 10);
-assertThat(measureRoundTripMillis(socket)).isGreaterThanOrEqualTo(200);
-network.heal(OREGON);
-assertThat(network.roundTripMillis(FRANKFURT, OREGON)).isEqualTo(20);
-}
+            assertThat(measureRoundTripMillis(socket)).isGreaterThanOrEqualTo(20);
+            network.scaleDelay(OREGON, 10);
+            assertThat(measureRoundTripMillis(socket)).isGreaterThanOrEqualTo(200);
+            network.heal(OREGON);
+            assertThat(network.roundTripMillis(FRANKFURT, OREGON)).isEqualTo(20);
+        }
     }
 
     @Test
@@ -147,14 +146,17 @@ assertThat(network.roundTripMillis(FRANKFURT, OREGON)).isEqualTo(20);
                         }
                     });
             assertThat(socket.getInputStream().readAllBytes()).isEqualTo(sent);
-            
         }
     }
 
     private void assertEchoes(String source) throws IOException {
-try (Socket socket = connect(source)) { socket.getOutputStream().write(7); assertThat(socket.getInputStream().read()).isEqualTo(7); } }
+        try (Socket socket = connect(source)) {
+            socket.getOutputStream().write(7);
+            assertThat(socket.getInputStream().read()).isEqualTo(7);
+        }
+    }
 
-private double measureRoundTripMillis(String source) throws IOException {
+    private double measureRoundTripMillis(String source) throws IOException {
         try (Socket socket = connect(source)) {
             return measureRoundTripMillis(socket);
         }
