@@ -7,6 +7,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,51 +35,57 @@ final class EndpointChurn {
     /** Starts a daemon thread that writes to the store whenever the file exists. */
     static void runWhileFileExists(Path file, InMemoryStore store) {
         Thread.ofPlatform().name("changes").daemon().start(() -> run(file, store));
-}
+    }
 
-private static void run(Path file, InMemoryStore store) {
-long dueNanos = System.nanoTime();
-for (long number = 0; ; number++) {
-while (number % PROBE_EVERY == 0 && !Files.exists(file)) {
-LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-dueNanos = System.nanoTime();
-}
-dueNanos += SECOND.toNanos() / PER_SECOND;
-LoadGenerator.sleepUntil(dueNanos);
-store.write(change(number));
-}
-}
+    private static void run(Path file, InMemoryStore store) {
+        long dueNanos = System.nanoTime();
+        for (long number = 0; ; number++) {
+            while (number % PROBE_EVERY == 0 && !Files.exists(file)) {
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+                dueNanos = System.nanoTime();
+            }
+            dueNanos += SECOND.toNanos() / PER_SECOND;
+            LoadGenerator.sleepUntil(dueNanos);
+            store.write(change(number));
+        }
+    }
 
-/**
- * Returns the write with a sequence number. Successive passes over the services add and remove an endpoint, so that no write is a no-op.
- */
-static Write.Update change(long number) {
-boolean isProbe = number % PROBE_EVERY == 0;
-long position = number - Math.ceilDiv(number, PROBE_EVERY);
-int services = SyntheticServices.SERVICES - 1;
-String service = isProbe ? PROBE_SERVICE : SyntheticServices.serviceName((int) (1 + position % services));
-ResourceKey key =
+    /**
+     * Returns the write with a sequence number. Successive passes over the services add and remove
+     * an endpoint, so that no write is a no-op.
+     */
+    static Write.Update change(long number) {
+        boolean isProbe = number % PROBE_EVERY == 0;
+        long position = number - Math.ceilDiv(number, PROBE_EVERY);
+        int services = SyntheticServices.SERVICES - 1;
+        String service =
+                isProbe
+                        ? PROBE_SERVICE
+                        : SyntheticServices.serviceName((int) (1 + position % services));
+        ResourceKey key =
                 new ResourceKey(
                         ResourceType.MEMBER_SERVICES, new Namespace("bench"), service + ".m0");
         String secondEndpoint =
-                position / services % 2 == 1 ? "" : ", {\"address\": \"10.140.0.2\", \"ready\": true}";
+                position / services % 2 == 1
+                        ? ""
+                        : ", {\"address\": \"10.140.0.2\", \"ready\": true}";
         return new Write.Update(
-                        key,
-                        Document.parse(
-                                """
-                                {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
-                                 "metadata": {"namespace": "bench", "name": "%s"},
-                                 "spec": {"service": "%s", "cluster": "m0", "headless": false,
-                                   "ports": [{"name": "http", "protocol": "TCP", "port": 80}],
-                                   "clusterIps": ["10.40.0.9"], "gatewayAddresses": ["%s"],
-                                   "endpoints": [{"address": "10.140.0.1", "ready": true}%s]}}
-                                """
-                                        .formatted(
-                                                key.name(),
-                                                service,
-                                                isProbe ? addressOf(nowTicks()) : "127.20.0.10",
-                                                secondEndpoint)),
-                        Optional.empty());
+                key,
+                Document.parse(
+                        """
+                        {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberService",
+                         "metadata": {"namespace": "bench", "name": "%s"},
+                         "spec": {"service": "%s", "cluster": "m0", "headless": false,
+                           "ports": [{"name": "http", "protocol": "TCP", "port": 80}],
+                           "clusterIps": ["10.40.0.9"], "gatewayAddresses": ["%s"],
+                           "endpoints": [{"address": "10.140.0.1", "ready": true}%s]}}
+                        """
+                                .formatted(
+                                        key.name(),
+                                        service,
+                                        isProbe ? addressOf(nowTicks()) : "127.20.0.10",
+                                        secondEndpoint)),
+                Optional.empty());
     }
 
     /**

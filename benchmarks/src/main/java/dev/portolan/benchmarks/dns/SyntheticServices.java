@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Write;
+
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -84,9 +85,11 @@ final class SyntheticServices {
     }
 
     /** Waits, with a timeout, until the service catalog is loaded. */
-    static void awaitCatalog(CatalogSource catalog) { BenchmarkPoller.until(TIMEOUT, "the service catalog", catalog::current); }
+    static void awaitCatalog(CatalogSource catalog) {
+        BenchmarkPoller.until(TIMEOUT, "the service catalog", catalog::current);
+    }
 
-/** Encodes an A query for a service, as a stub resolver sends it. */
+    /** Encodes an A query for a service, as a stub resolver sends it. */
     static byte[] query(int id, int service) {
         return query(id, serviceName(service), TYPE_A);
     }

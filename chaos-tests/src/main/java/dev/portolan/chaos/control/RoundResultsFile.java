@@ -2,13 +2,10 @@ package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.fuzz.TsvFile;
 import dev.portolan.control.engines.LogEngine;
+
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /** A TSV file with one row per round, to which later runs append. Thread-safe. */
 final class RoundResultsFile {
@@ -20,20 +17,37 @@ final class RoundResultsFile {
 
     private final TsvFile file;
 
-RoundResultsFile(Path file) { this.file = new TsvFile(file, HEADER); }
+    RoundResultsFile(Path file) {
+        this.file = new TsvFile(file, HEADER);
+    }
 
-/** Returns true if the latest recorded round with this engine, fault and seed passed. */
-synchronized boolean hasPassed(LogEngine engine, FaultKind kind, long seed) throws IOException {
-for (List<String> row : file.rows().reversed()) {
-String rowEngine = row.size() > ENGINE_COLUMN ? row.get(ENGINE_COLUMN) : LogEngine.ATOMIX.toString();
-if (rowEngine.equals(engine.toString()) && row.get(0).equals(kind.toString()) && Long.parseLong(row.get(1)) == seed) {
-return row.get(2).equals("ok");
-}}
-return false;
-}
+    /** Returns true if the latest recorded round with this engine, fault and seed passed. */
+    synchronized boolean hasPassed(LogEngine engine, FaultKind kind, long seed) throws IOException {
+        for (List<String> row : file.rows().reversed()) {
+            String rowEngine =
+                    row.size() > ENGINE_COLUMN
+                            ? row.get(ENGINE_COLUMN)
+                            : LogEngine.ATOMIX.toString();
+            if (rowEngine.equals(engine.toString())
+                    && row.get(0).equals(kind.toString())
+                    && Long.parseLong(row.get(1)) == seed) {
+                return row.get(2).equals("ok");
+            }
+        }
+        return false;
+    }
 
-synchronized void append(RoundResult result, String commit) throws IOException {
-file.append(List.of(result.kind(), result.seed(), result.passed() ? "ok" : "ANOMALY", result.acknowledgedWrites(), result.operations(), result.duration().toSeconds(), commit,
-String.join("; ", result.passed() ? result.events() : result.anomalies()), result.engine()));
-}
+    synchronized void append(RoundResult result, String commit) throws IOException {
+        file.append(
+                List.of(
+                        result.kind(),
+                        result.seed(),
+                        result.passed() ? "ok" : "ANOMALY",
+                        result.acknowledgedWrites(),
+                        result.operations(),
+                        result.duration().toSeconds(),
+                        commit,
+                        String.join("; ", result.passed() ? result.events() : result.anomalies()),
+                        result.engine()));
+    }
 }

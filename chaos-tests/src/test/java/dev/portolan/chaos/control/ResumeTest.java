@@ -3,7 +3,7 @@ package dev.portolan.chaos.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.chaos.fuzz.ResumableRunOptions;
-import dev.portolan.control.LogEngine;
+import dev.portolan.control.engines.LogEngine;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
