@@ -1,5 +1,7 @@
 package dev.portolan.dns;
 
+import dev.portolan.dns.fixture.ExternalNameServer;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -151,7 +153,7 @@ class PluginsIT {
 
     @Test
     void healthRecordsSelfCheckMetrics() throws Exception {
-        start(".:0", "health 127.0.0.1:" + freePort() + "\nwhoami");
+        start(".:0", "health 127.0.0.1:" + ExternalNameServer.freePort() + "\nwhoami");
 
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> registry.get("coredns_health_request_duration").timer().count() > 0);
@@ -235,19 +237,13 @@ class PluginsIT {
 
     @Test
     void forwardingLoopDisablesServerBlock() throws Exception {
-        int ownPort = freePort();
+        int ownPort = ExternalNameServer.freePort();
         DnsServer server = start(".:" + ownPort, "loop\nforward . 127.0.0.1:" + ownPort);
 
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> server.unreadyPlugins().contains("loop"));
         assertThat(resolver(false).send(query("www.example.org.")).getRcode())
                 .isEqualTo(Rcode.REFUSED);
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private void serve(String directives) throws IOException {

@@ -75,7 +75,7 @@ class ReloadIT {
     void start() throws Exception {
         var certificates = new DnsTestCertificates(directory);
         certificates.issue("server", "EC");
-        sslContext = trusting(certificates.caFile());
+        sslContext = certificates.clientContext();
         server =
                 CorefileServer.start(
                         corefile(1, ""),
@@ -195,20 +195,5 @@ class ReloadIT {
                                 "127.0.0.1",
                                 0))
                 .getPort();
-    }
-
-    private static SSLContext trusting(Path caFile) throws Exception {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        try (InputStream input = Files.newInputStream(caFile)) {
-            store.setCertificateEntry(
-                    "authority",
-                    CertificateFactory.getInstance("X.509").generateCertificate(input));
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, factory.getTrustManagers(), null);
-        return context;
     }
 }

@@ -86,7 +86,7 @@ class SlowClientsIT {
     void start() throws Exception {
         var certificates = new DnsTestCertificates(directory);
         certificates.issue("server", "EC");
-        tls = trusting(certificates.caFile());
+        tls = certificates.clientContext();
         server =
                 DnsServer.start(
                         new DnsOptions(0, "127.0.0.1", Optional.empty()),
@@ -184,20 +184,6 @@ class SlowClientsIT {
                 socket.close();
             }
         }
-    }
-
-    private static SSLContext trusting(Path caFile) throws Exception {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        try (InputStream input = Files.newInputStream(caFile)) {
-            store.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(input));
-        }
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
     }
 
     private int port(String scheme) {

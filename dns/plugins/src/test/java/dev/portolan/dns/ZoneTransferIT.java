@@ -1,5 +1,7 @@
 package dev.portolan.dns;
 
+import dev.portolan.dns.fixture.ExternalNameServer;
+
 import static dev.portolan.dns.fixture.DnsTools.dig;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,8 +54,8 @@ class ZoneTransferIT {
 
     @BeforeEach
     void start() throws IOException {
-        port = freePort();
-        secondaryPort = freePort();
+        port = ExternalNameServer.freePort();
+        secondaryPort = ExternalNameServer.freePort();
         writeZone(1);
         writeCatalogZone(1, "example.org.");
         primary =
@@ -104,7 +106,7 @@ class ZoneTransferIT {
 
     @Test
     void signsEveryMessageOfTsigTransfer() throws Exception {
-        int signedPort = freePort();
+        int signedPort = ExternalNameServer.freePort();
         try (DnsServer signed =
                 startServer(
                         """
@@ -283,11 +285,5 @@ class ZoneTransferIT {
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 InstantSource.system(),
                 new SplittableRandom(1));
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

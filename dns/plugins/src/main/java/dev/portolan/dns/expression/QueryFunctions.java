@@ -2,7 +2,7 @@ package dev.portolan.dns.expression;
 
 import dev.portolan.discovery.client.Cidr;
 import dev.portolan.dns.plugin.DnsTransport;
-import dev.portolan.dns.plugin.InetAddressFormat;
+import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
@@ -64,7 +64,7 @@ public final class QueryFunctions {
                         "client_ip",
                         ValueKind.STRING,
                         toRequest.andThen(
-                                incoming -> InetAddressFormat.of(incoming.client().getAddress())))
+                                incoming -> IpLiteral.format(incoming.client().getAddress())))
                 .withFunction(
                         "port",
                         ValueKind.STRING,
@@ -73,7 +73,7 @@ public final class QueryFunctions {
                         "server_ip",
                         ValueKind.STRING,
                         toRequest.andThen(incoming ->
-                                InetAddressFormat.of(
+                                IpLiteral.format(
                                         incoming.connectionInfo().local().getAddress())))
                 .withFunction(
                         "server_port",

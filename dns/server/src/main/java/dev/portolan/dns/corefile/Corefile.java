@@ -58,11 +58,6 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
                 parse(DEFAULT_NAME, text, KnownDirectives.NAMES::contains, System.getenv()));
     }
 
-    /** Returns the configuration that CoreDNS uses when it has no Corefile. */
-    public static Corefile whoami() {
-        return parse(".:53 {\n whoami\n log\n}\n");
-    }
-
     static List<ServerBlock> parse(
             String file,
             String text,

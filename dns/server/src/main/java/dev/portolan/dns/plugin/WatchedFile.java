@@ -58,22 +58,10 @@ public final class WatchedFile<T> {
     /** Reads the file, and polls it until the returned handle is closed. */
     public AutoCloseable start() {
         reloadIfChanged();
-        Thread thread = Thread.ofVirtual().name("dns-file").start(this::poll);
-        return thread::interrupt;
-    }
+        return PeriodicPluginTask.every(interval, "dns-file", this::reloadIfChanged);
+}
 
-    private void poll() {
-        try {
-            while (!interval.isZero()) {
-                Thread.sleep(interval);
-                reloadIfChanged();
-            }
-        } catch (InterruptedException e) {
-            log.debug("event=dns.file.left path={}", path);
-        }
-    }
-
-    /** Reads the file if its size or modification time has changed. */
+/** Reads the file if its size or modification time has changed. */
     public void reloadIfChanged() {
         try {
             if (!Files.isRegularFile(path)) {

@@ -272,7 +272,6 @@ final class ZoneLookup {
      * Adds the addresses and further SVCB or HTTPS records of each target to the additional section
      * (RFC 9460 §4.1). The target {@code .} means the owner name (§2.5.2).
      */
-    @SuppressWarnings("ReferenceEquality") // Each RRset of a node is a single instance.
     private void putServiceBindings(RecordSet set) {
         for (DomainName target : set.targets()) {
             ZoneNode node = zone.node(target.isRoot() ? set.records().getFirst().owner() : target);

@@ -2,7 +2,7 @@ package dev.portolan.dns.plugin.template;
 
 import com.google.re2j.Matcher;
 
-import dev.portolan.dns.plugin.InetAddressFormat;
+import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.template.TemplateException;
 import dev.portolan.dns.template.TemplateFields;
@@ -131,7 +131,7 @@ final class TemplateMatch implements TemplateFields {
             case "Match" -> Optional.of(captures);
             case "Group" -> Optional.of(groups());
             case "Var" -> Optional.of(Collections.unmodifiableMap(variables));
-            case "Remote" -> Optional.of(InetAddressFormat.of(request.client().getAddress()));
+            case "Remote" -> Optional.of(IpLiteral.format(request.client().getAddress()));
             case "Meta" -> Optional.of((Method) this::metadata);
             case "Question" -> Optional.of((TemplateFields) this::questionField);
             case "Message" -> Optional.of((TemplateFields) this::messageField);
