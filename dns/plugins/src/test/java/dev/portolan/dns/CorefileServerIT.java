@@ -1,9 +1,12 @@
 package dev.portolan.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.plugin.PluginServices;
+import dev.portolan.dns.plugin.ServerContext;
 import dev.portolan.dns.server.CorefileServer;
 import dev.portolan.dns.server.UdpSettings;
 
@@ -23,12 +26,14 @@ import org.xbill.DNS.Type;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.SplittableRandom;
 
-/** Checks that reloads keep the bound addresses. */
+/** Tests the listeners and HTTP endpoints across reloads and shutdown. */
 @Timeout(60)
 class CorefileServerIT {
     private CorefileServer server;
@@ -76,6 +81,36 @@ class CorefileServerIT {
 
         assertThat(server.httpAddresses()).containsEntry("ready", endpoint);
         assertThat(readinessStatus()).isEqualTo(503);
+    }
+
+    @Test
+    void failedReloadRestoresHttpEndpoints() throws IOException {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Corefile unbindable = Corefile.parse(".:" + taken.getLocalPort() + " {\nwhoami\n}\n");
+
+            assertThatThrownBy(() -> server.reload(unbindable))
+                    .hasMessageContaining("cannot listen");
+        }
+
+        assertThat(readinessStatus()).isEqualTo(200);
+    }
+
+    @Test
+    void reportsStateButRefusesReloadsDuringLameduck() throws Exception {
+        ServerContext context = server.context();
+        context.setLameduck(Duration.ofSeconds(30));
+        Thread closing = Thread.startVirtualThread(server::close);
+        try {
+            await().until(context::isStopping);
+
+            assertThat(server.boundAddresses()).hasSize(1);
+            assertThatThrownBy(() -> server.reload(corefile("whoami")))
+                    .hasMessageContaining("stopping");
+        } finally {
+            closing.interrupt();
+            closing.join();
+            context.setLameduck(Duration.ZERO);
+        }
     }
 
     private static Corefile corefile(String directives) {

@@ -73,8 +73,7 @@ public final class QueryFunctions {
                         "server_ip",
                         ValueKind.STRING,
                         toRequest.andThen(incoming ->
-                                IpLiteral.format(
-                                        incoming.connectionInfo().local().getAddress())))
+                                IpLiteral.format(incoming.connectionInfo().local().getAddress())))
                 .withFunction(
                         "server_port",
                         ValueKind.STRING,

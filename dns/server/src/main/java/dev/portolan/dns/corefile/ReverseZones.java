@@ -4,7 +4,6 @@ import dev.portolan.dns.wire.DomainName;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,12 +36,12 @@ public final class ReverseZones {
             return Optional.empty();
         }
         try {
-            return Optional.of(
-                    split(
-                            InetAddress.getByName(address).getAddress(),
-                            prefixLength,
-                            isIpv4 ? 8 : 4));
-        } catch (UnknownHostException e) {
+            byte[] bytes = InetAddress.ofLiteral(address).getAddress();
+            boolean isIpv4Mapped = !isIpv4 && bytes.length == 4;
+            return isIpv4Mapped
+                    ? Optional.empty()
+                    : Optional.of(split(bytes, prefixLength, isIpv4 ? 8 : 4));
+        } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }

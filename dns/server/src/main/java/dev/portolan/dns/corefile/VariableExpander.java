@@ -1,10 +1,13 @@
 package dev.portolan.dns.corefile;
 
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The expansion of the environment variables <code>{$NAME}</code> and <code>{%NAME%}</code> in a
- * Corefile. An unset variable expands to the empty string.
+ * Corefile. An unset variable expands to the empty string. Values are expanded too, as in CoreDNS,
+ * except for circular references.
  */
 final class VariableExpander {
     private final Map<String, String> environment;
@@ -14,22 +17,23 @@ final class VariableExpander {
     }
 
     String expand(String text) {
-        return replace(replace(text, "{%", "%}"), "{$", "}");
+        return replace(replace(text, "{%", "%}", new HashSet<>()), "{$", "}", new HashSet<>());
     }
 
-    private String replace(String text, String open, String close) {
-        String replaced = text;
-        int start = replaced.indexOf(open);
-        while (start >= 0) {
-            int end = replaced.indexOf(close, start);
-            if (end <= start + open.length()) {
-                return replaced;
-            }
-            String reference = replaced.substring(start, end + close.length());
-            String name = replaced.substring(start + open.length(), end);
-            replaced = replaced.replace(reference, environment.getOrDefault(name, ""));
-            start = replaced.indexOf(open);
+    private String replace(String text, String open, String close, Set<String> expanding) {
+        int start = text.indexOf(open);
+        int end = text.indexOf(close, start);
+        if (start < 0 || end <= start + open.length()) {
+            return text;
         }
-        return replaced;
+        String name = text.substring(start + open.length(), end);
+        String value = open + name + close;
+        if (expanding.add(name)) {
+            value = replace(environment.getOrDefault(name, ""), open, close, expanding);
+            expanding.remove(name);
+        }
+        return text.substring(0, start)
+                + value
+                + replace(text.substring(end + close.length()), open, close, expanding);
     }
 }

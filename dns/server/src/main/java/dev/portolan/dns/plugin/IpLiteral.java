@@ -30,9 +30,11 @@ public final class IpLiteral {
     }
 
     /** Formats an address without its IPv6 zone ID. */
-public static String format(InetAddress address) { return format(address.getAddress()); }
+    public static String format(InetAddress address) {
+        return format(address.getAddress());
+    }
 
-/** Formats an address, compressing the longest run of zeros in IPv6. */
+    /** Formats an address, compressing the longest run of zeros in IPv6. */
     public static String format(byte[] address) {
         if (address.length == 4) {
             return (address[0] & 0xff)

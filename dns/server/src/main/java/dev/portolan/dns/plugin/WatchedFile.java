@@ -59,9 +59,9 @@ public final class WatchedFile<T> {
     public AutoCloseable start() {
         reloadIfChanged();
         return PeriodicPluginTask.every(interval, "dns-file", this::reloadIfChanged);
-}
+    }
 
-/** Reads the file if its size or modification time has changed. */
+    /** Reads the file if its size or modification time has changed. */
     public void reloadIfChanged() {
         try {
             if (!Files.isRegularFile(path)) {

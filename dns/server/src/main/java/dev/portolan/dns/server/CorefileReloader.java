@@ -108,6 +108,9 @@ public final class CorefileReloader implements AutoCloseable {
         } catch (CorefileException | IOException e) {
             failures.increment();
             log.error("event=dns.reload.failed path={} detail=\"{}\"", path, e.getMessage());
+        } catch (RuntimeException e) {
+            failures.increment();
+            log.error("event=dns.reload.failed path={}", path, e);
         }
     }
 }

@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The listeners, HTTP endpoints and background tasks of the active Corefile, with support for
@@ -34,7 +33,9 @@ public final class CorefileServer implements AutoCloseable {
     private final ListenerSet listeners;
     private List<AutoCloseable> tasks = List.of();
     private HttpEndpointServer endpointServer;
-    private ServerContext context;
+
+    /** Written under the lock. Volatile, so that probes and metrics never wait for a reload. */
+    private volatile ServerContext context;
 
     private CorefileServer(
             List<PluginSetup> setups,
@@ -99,37 +100,37 @@ public final class CorefileServer implements AutoCloseable {
      * Corefile stays active.
      *
      * @throws CorefileException with all errors in the Corefile
-     * @throws IOException if an address cannot be bound
+     * @throws IOException if an address cannot be bound, or the server is stopping
      */
     public synchronized void reload(Corefile corefile) throws IOException {
+        if (context.isStopping()) {
+            throw new IOException("cannot reload: the server is stopping");
+        }
         ServerPlan plan = ServerPlanner.plan(corefile, setups, services, dnsPort, defaultHost);
         boolean sameEndpoints = endpointKeys(plan.context()).equals(endpointKeys(context));
-        HttpEndpointServer previous = endpointServer;
-        if (!sameEndpoints) {
-            previous.close();
-            try {
-                endpointServer = HttpEndpointServer.open(plan.context().httpEndpoints());
-            } catch (IOException e) {
-                endpointServer = HttpEndpointServer.open(context.httpEndpoints());
-                throw e;
-            }
-        }
-        List<AutoCloseable> started = startTasks(plan.context().startupTasks());
+        List<AutoCloseable> started = new ArrayList<>();
         try {
+            if (!sameEndpoints) {
+                reopenEndpoints(plan.context());
+            }
+            plan.context().startupTasks().forEach(task -> started.add(task.get()));
             listeners.apply(plan);
         } catch (IOException | RuntimeException e) {
             stopTasks(started);
+            if (!sameEndpoints) {
+                reopenEndpoints(context);
+            }
             throw e;
         }
         stopTasks(tasks);
-        started.addAll(startTasks(plan.context().tasks()));
         tasks = started;
+        plan.context().tasks().forEach(task -> started.add(task.get()));
         context = plan.context();
         endpointServer.updateContent(context.httpEndpoints());
     }
 
     /** Returns the settings that the plugins of the active Corefile registered. */
-    public synchronized ServerContext context() {
+    public ServerContext context() {
         return context;
     }
 
@@ -163,9 +164,12 @@ public final class CorefileServer implements AutoCloseable {
         return endpointServer.boundAddresses();
     }
 
+    /** Keeps answering for the {@code lameduck} period, then stops. */
     @Override
-    public synchronized void close() {
-        context.markStopping();
+    public void close() {
+        synchronized (this) {
+            context.markStopping();
+        }
         Duration lameduck = context.lameduck();
         if (lameduck.isPositive()) {
             try {
@@ -174,16 +178,19 @@ public final class CorefileServer implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
+        stop();
+    }
+
+    private synchronized void stop() {
         listeners.close();
         endpointServer.close();
         stopTasks(tasks);
         tasks = List.of();
     }
 
-    private static List<AutoCloseable> startTasks(List<Supplier<AutoCloseable>> tasks) {
-        List<AutoCloseable> started = new ArrayList<>();
-        tasks.forEach(task -> started.add(task.get()));
-        return started;
+    private void reopenEndpoints(ServerContext source) throws IOException {
+        endpointServer.close();
+        endpointServer = HttpEndpointServer.open(source.httpEndpoints());
     }
 
     private static void stopTasks(List<AutoCloseable> tasks) {

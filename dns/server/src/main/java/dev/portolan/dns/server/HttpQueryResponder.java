@@ -15,6 +15,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.SocketAddress;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -28,6 +31,8 @@ import java.util.function.Supplier;
  * moves queries that may block to virtual threads.
  */
 final class HttpQueryResponder {
+    private static final Logger log = LoggerFactory.getLogger(HttpQueryResponder.class);
+
     /** The largest query, as over UDP. Every open stream may buffer one. */
     static final int MAX_QUERY_BYTES = 4096;
 
@@ -48,7 +53,7 @@ final class HttpQueryResponder {
         /** An encoded response and the reply that it encodes. */
         record Message(Buffer bytes, Reply reply) implements Result {}
 
-        /** A plugin dropped the query. */
+        /** A plugin dropped the query, or its reply could not be encoded. */
         record NoResponse() implements Result {}
 
         /** The request did not contain a valid DNS query. */
@@ -130,6 +135,9 @@ final class HttpQueryResponder {
                     ? new Result.NoResponse()
                     : new Result.Message(
                             Buffer.buffer(length).appendBytes(encoder.buffer(), 0, length), reply);
+        } catch (RuntimeException e) {
+            log.error("event=dns.http.encode-failed", e);
+            return new Result.NoResponse();
         } finally {
             encoders.release(encoder);
         }

@@ -58,7 +58,7 @@ final class ListenerSet implements AutoCloseable {
                     prepare(address, existing.listener(), plan.listenerOptions(address));
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             for (OpenListener opened : added.values()) {
                 opened.listener().close();
             }

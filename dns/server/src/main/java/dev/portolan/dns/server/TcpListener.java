@@ -168,6 +168,18 @@ final class TcpListener implements DnsListener {
                     client, openStream(client, loop, currentOptions), currentOptions, shared, loop);
         } catch (IOException e) {
             log.debug("event=dns.tcp.closed detail={}", e.toString());
+            discard(client);
+        } catch (RuntimeException e) {
+            discard(client);
+            throw e;
+        }
+    }
+
+    private static void discard(SocketChannel client) {
+        try {
+            client.close();
+        } catch (IOException e) {
+            log.debug("event=dns.tcp.close-failed detail={}", e.toString());
         }
     }
 

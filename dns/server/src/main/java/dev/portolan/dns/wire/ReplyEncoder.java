@@ -1,11 +1,14 @@
 package dev.portolan.dns.wire;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
  * The encoder for responses, with name compression (RFC 1035 §4.1.4) and truncation. If a record
- * does not fit, it and all later records are omitted and TC is set. Not thread-safe; each call
- * overwrites the same buffer.
+ * does not fit, it and all later records are omitted and TC is set. The same applies to EDNS
+ * options that exceed the limit by themselves (RFC 8914 §3). Not thread-safe; each call overwrites
+ * the same buffer.
  */
 public final class ReplyEncoder {
     /** The maximum size of a message over TCP. */
@@ -27,6 +30,9 @@ public final class ReplyEncoder {
 
     /** The owner of most records, which can be compressed without a table lookup. */
     private DomainName queryName = DomainName.ROOT;
+
+    /** The EDNS options that fit into the current message. */
+    private List<EdnsOption> options = List.of();
 
     /** Returns the buffer that holds the last encoded message. */
     public byte[] buffer() {
@@ -58,7 +64,7 @@ public final class ReplyEncoder {
         complete = complete && authority == reply.authority().size();
         int additional = complete ? putRecords(reply.additional()) : 0;
         complete = complete && (additional == reply.additional().size() || !needsAdditional);
-        if (!complete || reply.truncated()) {
+        if (!complete || reply.truncated() || options.size() < reply.options().size()) {
             setShort(2, flags | HeaderFlags.TRUNCATED);
         }
         setShort(6, answers);
@@ -103,13 +109,28 @@ public final class ReplyEncoder {
         begin(query.id(), flags, 1);
         limit =
                 Math.min(maxSize, MAX_MESSAGE_BYTES)
-                        - (query.edns().isPresent() ? OPT_LENGTH + length(reply.options()) : 0)
                         - (reply.signer().isPresent() ? reply.signer().get().maxBytes() : 0);
         queryName = query.name();
         putName(queryName);
         putShort(query.type());
         putShort(query.recordClass());
+        options = reply.options();
+        if (query.edns().isPresent()) {
+            limit -= OPT_LENGTH + length(options);
+            if (limit < position) {
+                dropLargestOptions();
+            }
+        }
         return flags;
+    }
+
+    /** Drops options until the rest fits. Small ones, such as a cookie, go last. */
+    private void dropLargestOptions() {
+        options = new ArrayList<>(options);
+        options.sort(Comparator.comparingInt(option -> option.bytes().length));
+        while (limit < position && !options.isEmpty()) {
+            limit += length(List.of(options.removeLast()));
+        }
     }
 
     private int finish(Reply reply) {
@@ -300,8 +321,8 @@ public final class ReplyEncoder {
         buffer[position++] = (byte) (reply.code() >> 4);
         buffer[position++] = 0;
         putShort(edns.dnssecOk() ? 0x8000 : 0);
-        putShort(length(reply.options()));
-        for (EdnsOption option : reply.options()) {
+        putShort(length(options));
+        for (EdnsOption option : options) {
             putShort(option.code());
             putShort(option.bytes().length);
             putBytes(option.bytes(), 0, option.bytes().length);

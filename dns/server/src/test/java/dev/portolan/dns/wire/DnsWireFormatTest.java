@@ -108,6 +108,26 @@ class DnsWireFormatTest {
     }
 
     @Test
+    void dropsOversizedOptionButKeepsCookie() throws IOException {
+        Message request = Message.newQuery(Record.newRecord(Name.root, Type.A, DClass.IN));
+        request.addRecord(new OPTRecord(512, 0, 0), Section.ADDITIONAL);
+        byte[] bytes = request.toWire();
+        Query query = ((Result.Valid) QueryDecoder.decode(bytes, bytes.length)).query();
+        Reply reply =
+                Reply.answer("test", List.of(), List.of())
+                        .with(EdnsOption.extendedError(0, "x".repeat(470)))
+                        .with(new EdnsOption(EdnsOption.COOKIE, new byte[24]));
+
+        Message response = encode(query, reply, 512);
+
+        assertThat(response.getOPT().getOptions())
+                .extracting(option -> option.getCode())
+                .containsExactly(EdnsOption.COOKIE);
+        assertThat(response.getHeader().getFlag(org.xbill.DNS.Flags.TC)).isTrue();
+        assertThat(encode(query, reply, 1232).getOPT().getOptions()).hasSize(2);
+    }
+
+    @Test
     void encoderResetsBetweenMessages() throws IOException {
         var encoder = new ReplyEncoder();
         Reply reply =
