@@ -105,12 +105,14 @@
     <!-- The newest version whose native jars resolve too. -->
     <netty-tcnative.version>2.0.81.Final</netty-tcnative.version>
     <opentelemetry.version>1.69.0</opentelemetry.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
     <re2j.version>1.8</re2j.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <vavr.version>0.10.7</vavr.version>
     <vertx.version>5.2.3</vertx.version>
     <!-- Parts of 5.2.3 do not resolve; 5.2.0 is what fabric8 8.0.0 was released with. For the same
          reason the Vert.x BOM is not imported. -->
@@ -466,6 +468,11 @@
         <version>${re2j.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.vavr</groupId>
+        <artifactId>vavr</artifactId>
+        <version>${vavr.version}</version>
+      </dependency>
+      <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-netty-shaded</artifactId>
         <version>${grpc-java.version}</version>
@@ -648,6 +655,11 @@
         <groupId>org.openjdk.jmh</groupId>
         <artifactId>jmh-core</artifactId>
         <version>${jmh.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

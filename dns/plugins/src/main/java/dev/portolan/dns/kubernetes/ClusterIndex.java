@@ -8,6 +8,8 @@ import dev.portolan.dns.kubernetes.IndexedObject.Service;
 import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.model.resource.ResourceKey;
 
+import io.vavr.collection.HashMap;
+
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +20,15 @@ import java.util.Optional;
  * update returns a new index that shares all unchanged structure.
  */
 public final class ClusterIndex {
-    public static final ClusterIndex EMPTY =
-            new ClusterIndex(HashTrie.empty(), HashTrie.empty(), 0);
+    public static final ClusterIndex EMPTY = new ClusterIndex(HashMap.empty(), HashMap.empty(), 0);
 
-    private final HashTrie<ResourceKey, IndexedObject> objects;
-    private final HashTrie<ClusterIndexKey, List<IndexedObject>> byIndexKey;
+    private final HashMap<ResourceKey, IndexedObject> objects;
+    private final HashMap<ClusterIndexKey, List<IndexedObject>> byIndexKey;
     private final long serial;
 
     private ClusterIndex(
-            HashTrie<ResourceKey, IndexedObject> objects,
-            HashTrie<ClusterIndexKey, List<IndexedObject>> byIndexKey,
+            HashMap<ResourceKey, IndexedObject> objects,
+            HashMap<ClusterIndexKey, List<IndexedObject>> byIndexKey,
             long serial) {
         this.objects = objects;
         this.byIndexKey = byIndexKey;
@@ -37,36 +38,34 @@ public final class ClusterIndex {
     /** Returns a copy with the object added, replacing any object with the same key. */
     public ClusterIndex with(IndexedObject object) {
         ClusterIndex base = without(object.key());
-        HashTrie<ClusterIndexKey, List<IndexedObject>> updated = base.byIndexKey;
+        HashMap<ClusterIndexKey, List<IndexedObject>> updated = base.byIndexKey;
         for (ClusterIndexKey indexKey : object.indexKeys()) {
-            List<IndexedObject> existing = updated.get(indexKey);
-            List<IndexedObject> bucket = new ArrayList<>(existing == null ? List.of() : existing);
+            List<IndexedObject> bucket = new ArrayList<>(updated.getOrElse(indexKey, List.of()));
             if (!bucket.contains(object)) {
                 bucket.add(object);
             }
-            updated = updated.with(indexKey, List.copyOf(bucket));
+            updated = updated.put(indexKey, List.copyOf(bucket));
         }
-        return new ClusterIndex(base.objects.with(object.key(), object), updated, serial);
+        return new ClusterIndex(base.objects.put(object.key(), object), updated, serial);
     }
 
     public ClusterIndex without(ResourceKey key) {
-        IndexedObject old = objects.get(key);
+        IndexedObject old = objects.get(key).getOrNull();
         if (old == null) {
             return this;
         }
-        HashTrie<ClusterIndexKey, List<IndexedObject>> updated = byIndexKey;
+        HashMap<ClusterIndexKey, List<IndexedObject>> updated = byIndexKey;
         for (ClusterIndexKey indexKey : old.indexKeys()) {
-            List<IndexedObject> existing = updated.get(indexKey);
-            if (existing != null) {
-                List<IndexedObject> remaining =
-                        existing.stream().filter(object -> !object.key().equals(key)).toList();
-                updated =
-                        remaining.isEmpty()
-                                ? updated.without(indexKey)
-                                : updated.with(indexKey, remaining);
-            }
+            List<IndexedObject> remaining =
+                    updated.getOrElse(indexKey, List.of()).stream()
+                            .filter(object -> !object.key().equals(key))
+                            .toList();
+            updated =
+                    remaining.isEmpty()
+                            ? updated.remove(indexKey)
+                            : updated.put(indexKey, remaining);
         }
-        return new ClusterIndex(objects.without(key), updated, serial);
+        return new ClusterIndex(objects.remove(key), updated, serial);
     }
 
     /**
@@ -83,7 +82,7 @@ public final class ClusterIndex {
     }
 
     boolean hasNamespace(String name) {
-        return byIndexKey.get(new ClusterIndexKey(IndexType.NAMESPACE, name)) != null;
+        return byIndexKey.containsKey(new ClusterIndexKey(IndexType.NAMESPACE, name));
     }
 
     /** Returns true if the local Service exists and is headless. */
@@ -92,13 +91,13 @@ public final class ClusterIndex {
     }
 
     public boolean hasExternalNameServices() {
-        return byIndexKey.get(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, "")) != null;
+        return byIndexKey.containsKey(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, ""));
     }
 
     /** Returns all ServiceImports if {@code imported} is true, otherwise all Services. */
     List<Service> services(boolean imported) {
         List<Service> services = new ArrayList<>();
-        objects.forEach(object -> {
+        objects.forEach((_, object) -> {
             if (object instanceof Service service && service.isImport() == imported) {
                 services.add(service);
             }
@@ -149,8 +148,9 @@ public final class ClusterIndex {
 
     private <T extends IndexedObject> List<T> findAll(
             Class<T> type, IndexType indexType, Object value) {
-        List<IndexedObject> matches = byIndexKey.get(new ClusterIndexKey(indexType, value));
-        if (matches == null) {
+        List<IndexedObject> matches =
+                byIndexKey.getOrElse(new ClusterIndexKey(indexType, value), List.of());
+        if (matches.isEmpty()) {
             return List.of();
         }
         List<T> typed = new ArrayList<>(matches.size());

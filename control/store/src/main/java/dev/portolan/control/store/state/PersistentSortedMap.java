@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /**
  * An immutable sorted map, implemented as a B+ tree with path copying so that versions share
  * structure. Get, put and remove take logarithmic time. Nodes are wide because CPU cache misses
- * dominate the cost.
+ * dominate the cost. Public only for the benchmark that compares it with libraries (decision 0014).
  */
-final class PersistentSortedMap<K extends Comparable<? super K>, V> {
+public final class PersistentSortedMap<K extends Comparable<? super K>, V> {
     private static final PersistentSortedMap<?, ?> EMPTY =
             new PersistentSortedMap<>(new BTreeLeaf<Integer, Object>(new Object[0], new Object[0]));
 
@@ -24,7 +24,7 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
     }
 
     @SuppressWarnings("unchecked")
-    static <K extends Comparable<? super K>, V> PersistentSortedMap<K, V> empty() {
+    public static <K extends Comparable<? super K>, V> PersistentSortedMap<K, V> empty() {
         return (PersistentSortedMap<K, V>) EMPTY;
     }
 
@@ -75,7 +75,7 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
         return root.size == 0;
     }
 
-    Optional<V> get(K key) {
+    public Optional<V> get(K key) {
         BTreeLeaf<K, V> leaf = leafOf(key);
         int index = leaf.floorIndex(key, 0);
         return leaf.hasKeyAt(index, key) ? Optional.of(leaf.value(index)) : Optional.empty();
@@ -89,7 +89,7 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
         return (BTreeLeaf<K, V>) node;
     }
 
-    PersistentSortedMap<K, V> put(K key, V value) {
+    public PersistentSortedMap<K, V> put(K key, V value) {
         BTreeNode<K, V> newRoot = root.put(key, value, true);
         if (newRoot.needsSplit()) {
             int splitIndex = newRoot.splitIndex(true);
@@ -139,7 +139,7 @@ final class PersistentSortedMap<K extends Comparable<? super K>, V> {
      * Visits entries in ascending order, starting at {@code key}, until {@code visitor} returns
      * false.
      */
-    void visitFrom(K key, BiPredicate<K, V> visitor) {
+    public void visitFrom(K key, BiPredicate<K, V> visitor) {
         var _ = root.visit(key, visitor);
     }
 
