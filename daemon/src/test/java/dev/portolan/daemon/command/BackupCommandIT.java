@@ -78,7 +78,7 @@ class BackupCommandIT {
         CommandResult created = createBackup(file);
         CommandResult verified = run("backup", "verify", file.toString());
 
-        assertThat(created.err()).isEmpty();
+        assertThat(created.err().lines()).allMatch(line -> line.endsWith(" so far"));
         assertThat(created.exitCode()).isZero();
         assertThat(created.out())
                 .startsWith(file + ": 40 objects at revision 40, 4.0 MB\n")
