@@ -129,7 +129,10 @@ public final class StrategicMergePatch {
                             ? mergeList(field, before, patchItems)
                             : new MergedList(before, before);
             MergedListOrder listOrder = new MergedListOrder(field.mergeRule().mergeKey());
-            original.set(name, listOrder.arrange(merged.list(), order, merged.referenceOrder()));
+            if (!order.isEmpty() && !listOrder.isSubsequence(patchItems, order)) {
+throw PatchException.malformed("the order in patch list " + name + " doesn't match " + entry.getKey());
+}
+original.set(name, listOrder.arrange(merged.list(), order, merged.referenceOrder()));
         }
         return handledKeys;
     }

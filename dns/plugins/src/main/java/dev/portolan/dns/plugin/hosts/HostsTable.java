@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -51,7 +52,7 @@ final class HostsTable {
 
     private static Optional<DomainName> parseName(String token) {
         try {
-            return Optional.of(DomainName.parse(token));
+            return Optional.of(DomainName.parse(token.toLowerCase(Locale.ROOT)));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
