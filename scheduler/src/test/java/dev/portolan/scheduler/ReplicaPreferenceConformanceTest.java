@@ -1,5 +1,6 @@
 package dev.portolan.scheduler;
 
+import dev.portolan.model.fixture.ConformanceData;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
@@ -30,8 +31,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs the cases of KubeFed's ReplicaSchedulingPreference and KubeAdmiral's planner, from {@code
- * shared/spec/cases/replica-preference-cases.json}. Each case must match upstream or a known
+ * Runs the cases of KubeFed's ReplicaSchedulingPreference and KubeAdmiral's planner. Each case must match upstream or a known
  * difference in every mode.
  *
  * <p>Equivalent clusters may swap shares: upstream breaks ties by a hash of the name, Portolan by
@@ -50,8 +50,8 @@ final class ReplicaPreferenceConformanceTest {
                             "{a=10, b=10, c=30}"));
 
     @TestFactory
-    Stream<DynamicTest> matchesKubeFed() throws IOException {
-        return SchedulerConformance.read("replica-preference-cases.json", "kubefed").stream()
+    Stream<DynamicTest> matchesKubeFed()  {
+        return cases( "kubefed")
                 .map(testCase ->
                         test(
                                 testCase,
@@ -62,8 +62,8 @@ final class ReplicaPreferenceConformanceTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> matchesKubeAdmiralInEveryMode() throws IOException {
-        return SchedulerConformance.read("replica-preference-cases.json", "kubeadmiral").stream()
+    Stream<DynamicTest> matchesKubeAdmiralInEveryMode()  {
+        return cases( "kubeadmiral")
                 .flatMap(testCase -> {
                     List<DynamicTest> modes = new ArrayList<>();
                     if (testCase.has("expectedAllModes")) {
@@ -134,7 +134,11 @@ final class ReplicaPreferenceConformanceTest {
                 });
     }
 
-    private static Plan decide(JsonNode testCase, boolean avoidsDisruption, JsonNode capacity) {
+    private static Stream<JsonNode> cases(String project) {
+return Stream.concat(ConformanceData.ownCases("replica-preference").stream().filter(testCase -> testCase.path("algorithm").asText().startsWith(project)), ConformanceData.sharedSuite("replica-preference").path(project).valueStream());
+}
+
+private static Plan decide(JsonNode testCase, boolean avoidsDisruption, JsonNode capacity) {
         PolicyFixture policy = aPolicy("p").dividing(Division.Weighted);
         if (avoidsDisruption) {
             policy.avoidingDisruption();

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Test support for running the cases of other schedulers, from {@code shared/spec/cases}, against
+ * Test support for running the cases of other schedulers against
  * this one.
  */
 final class SchedulerConformance {
@@ -64,22 +64,6 @@ final class SchedulerConformance {
 
     private SchedulerConformance() {}
 
-    /** Reads one list of cases from a file. Skips the test if the file is missing. */
-    static List<JsonNode> read(String fileName, String list) throws IOException {
-        for (Path directory = Path.of("").toAbsolutePath();
-                directory != null;
-                directory = directory.getParent()) {
-            Path file = directory.resolve("shared/spec/cases").resolve(fileName);
-            if (Files.exists(file)) {
-                List<JsonNode> cases = new ArrayList<>();
-                Json.mapper().readTree(file.toFile()).path(list).forEach(cases::add);
-                assertThat(cases).as("%s of %s", list, fileName).isNotEmpty();
-                return cases;
-            }
-        }
-        Assumptions.abort("shared/spec/cases/" + fileName + " is missing");
-        return List.of();
-    }
 
     /** Returns a scheduler that ranks clusters only by the given scores. */
     static Scheduler rankingBy(Map<String, Double> scores) {

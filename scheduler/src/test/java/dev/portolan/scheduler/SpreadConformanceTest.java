@@ -1,5 +1,6 @@
 package dev.portolan.scheduler;
 
+import dev.portolan.model.fixture.ConformanceData;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
@@ -33,8 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs Karmada's cases for selecting regions and clusters, from {@code
- * shared/spec/cases/spread-cases.json}. Each case must match upstream or a known difference.
+ * Runs Karmada's cases for selecting regions and clusters. Each case must match upstream or a known difference.
  */
 final class SpreadConformanceTest {
     private static final Map<String, KnownDifference> DIFFERENCES =
@@ -60,8 +60,8 @@ final class SpreadConformanceTest {
                             "member4, member2, member3, member1; groups: 3"));
 
     @TestFactory
-    List<DynamicTest> matchesKarmada() throws IOException {
-        return SchedulerConformance.read("spread-cases.json", "cases").stream()
+    List<DynamicTest> matchesKarmada()  {
+        return ConformanceData.cases("spread").stream()
                 .map(testCase -> {
                     String id = testCase.path("id").asText();
                     return DynamicTest.dynamicTest(

@@ -15,29 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The loader of patch conformance cases from {@code shared/spec/cases}, outside the repository. */
+/** Reads the exclusion lists of the patch conformance tests. */
 final class PatchCaseFiles {
     private PatchCaseFiles() {}
 
-    /**
-     * Loads a case file from the directory in the system property {@code portolan.cases}, or else
-     * searches upwards from the working directory.
-     */
-    static Optional<JsonNode> find(String name) {
-        String configured = System.getProperty("portolan.cases");
-        if (configured != null) {
-            return Optional.of(read(Path.of(configured, name)));
-        }
-        for (Path directory = Path.of("").toAbsolutePath();
-                directory != null;
-                directory = directory.getParent()) {
-            Path file = directory.resolve("shared/spec/cases").resolve(name);
-            if (Files.exists(file)) {
-                return Optional.of(read(file));
-            }
-        }
-        return Optional.empty();
-    }
 
     /** Reads the names of the cases that are known to fail, one per line. */
     static Set<String> excluded(String resource) {
@@ -54,11 +35,4 @@ final class PatchCaseFiles {
         }
     }
 
-    private static JsonNode read(Path file) {
-        try {
-            return Json.mapper().readTree(Files.readAllBytes(file));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
 }

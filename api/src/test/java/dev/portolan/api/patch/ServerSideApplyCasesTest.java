@@ -1,5 +1,10 @@
 package dev.portolan.api.patch;
 
+import org.junit.jupiter.api.Assumptions;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.portolan.model.resource.Document;
+import dev.portolan.api.schema.CrdParser;
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -18,9 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Runs conformance cases extracted from the tests of structured-merge-diff. */
+/** Runs server-side apply cases recorded from kube-apiserver or extracted from the tests of structured-merge-diff. */
 class ServerSideApplyCasesTest {
-    private static final String FILE = "smd-cases.json";
+    private static final String SUITE = "smd";
     private static final String EXCLUDED = "smd-cases-excluded.txt";
 
     /**
@@ -47,14 +52,13 @@ class ServerSideApplyCasesTest {
 
     @Test
     void tracksFieldsAsStructuredMergeDiffDoes() {
-        Optional<JsonNode> file = PatchCaseFiles.find(FILE);
-        assumeTrue(file.isPresent(), "shared/spec/cases was not found next to the repository");
-        Set<String> excluded = PatchCaseFiles.excluded(EXCLUDED);
+        JsonNode file = ConformanceData.sharedSuite(SUITE);
+        Set<String> excluded = file.isMissingNode() ? Set.of() : PatchCaseFiles.excluded(EXCLUDED);
         List<String> failed = new ArrayList<>();
-        JsonNode cases = file.get().path("cases");
+        List<JsonNode> cases = ConformanceData.cases(SUITE);
         for (JsonNode testCase : cases) {
             mismatches.clear();
-            run(file.get(), testCase);
+            run(file, testCase);
             if (!mismatches.isEmpty()) {
                 failed.add(testCase.path("id").asText());
                 if (!excluded.contains(testCase.path("id").asText())) {
@@ -64,7 +68,7 @@ class ServerSideApplyCasesTest {
         }
         System.out.printf(
                 "conformance %s ran=%d passed=%d excluded=%d%n",
-                FILE, cases.size(), cases.size() - failed.size(), excluded.size());
+                SUITE, cases.size(), cases.size() - failed.size(), excluded.size());
         assertThat(failed)
                 .as("the failing cases must be exactly those listed in " + EXCLUDED)
                 .containsExactlyInAnyOrderElementsOf(excluded);
@@ -116,7 +120,7 @@ class ServerSideApplyCasesTest {
     }
 
     private void runOperations(JsonNode file, JsonNode testCase) {
-        Schema schema = parserSchema(file, testCase.path("parser").asText());
+        Schema schema = testCase.get("definition") instanceof ObjectNode definition ? CrdParser.parse(Document.copyOf(definition)).getFirst().schema() : parserSchema(file, testCase.path("parser").asText());
         JsonNode live = JsonNodeFactory.instance.objectNode();
         FieldOwnership ownership = FieldOwnership.NONE;
         boolean expectsFailure =

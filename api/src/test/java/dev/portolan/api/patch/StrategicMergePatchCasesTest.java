@@ -1,5 +1,8 @@
 package dev.portolan.api.patch;
 
+import org.junit.jupiter.api.Assumptions;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -24,31 +27,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs conformance cases extracted from Kubernetes' tests of strategic merge patch. */
+/** Runs strategic merge patch cases recorded from kubectl or extracted from Kubernetes' tests. */
 class StrategicMergePatchCasesTest {
-    private static final String FILE = "strategic-patch-cases.json";
+    private static final String SUITE = "strategic-patch";
 
     private record PatchCase(String name, JsonNode original, JsonNode patch, JsonNode expected) {}
 
     @Test
     void appliesPatchesAsKubernetesDoes() {
-        Optional<JsonNode> file = PatchCaseFiles.find(FILE);
-        assumeTrue(file.isPresent(), "shared/spec/cases was not found next to the repository");
-        Schema schema = schema(file.get().path("schema"), "MergeItem");
+        Schema mergeItem = schema(ConformanceData.sharedSuite(SUITE).path("schema"), "MergeItem");
+Schema pod = KindRegistry.member().byKind("v1", "Pod").orElseThrow().schema();
         List<String> failures = new ArrayList<>();
-        List<PatchCase> patchCases = parseCases(file.get().path("cases"));
+        List<PatchCase> patchCases = parseCases(ConformanceData.cases(SUITE));
         for (PatchCase patchCase : patchCases) {
-            String mismatch = findMismatch(schema, patchCase);
+            String mismatch = findMismatch(patchCase.original().has("kind") ? pod : mergeItem, patchCase);
             if (!mismatch.isEmpty()) {
                 failures.add(patchCase.name() + ": " + mismatch);
             }
         }
         int passed = patchCases.size() - failures.size();
-        System.out.printf("conformance %s ran=%d passed=%d%n", FILE, patchCases.size(), passed);
+        System.out.printf("conformance %s ran=%d passed=%d%n", SUITE, patchCases.size(), passed);
         assertThat(failures).isEmpty();
     }
 
-    private static List<PatchCase> parseCases(JsonNode cases) {
+    private static List<PatchCase> parseCases(List<JsonNode> cases) {
         List<PatchCase> patchCases = new ArrayList<>();
         for (JsonNode caseNode : cases) {
             String id = caseNode.path("id").asText();

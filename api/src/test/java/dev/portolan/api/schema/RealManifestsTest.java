@@ -1,5 +1,9 @@
 package dev.portolan.api.schema;
 
+import org.junit.jupiter.api.Assumptions;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.CrdParser;
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -33,12 +37,9 @@ class RealManifestsTest {
 
     @BeforeAll
     static void readManifests() throws IOException {
-        Path directory = Path.of("").toAbsolutePath();
-        while (directory != null && !Files.exists(directory.resolve("shared/data/manifests"))) {
-            directory = directory.getParent();
-        }
-        assumeTrue(directory != null, "shared/data/manifests was not found next to the repository");
-        try (Stream<Path> files = Files.walk(directory.resolve("shared/data/manifests"))) {
+        Optional<Path> directory = ConformanceData.sharedPath("data/manifests");
+assumeTrue(directory.isPresent(), "shared/data/manifests was not found next to the repository");
+        try (Stream<Path> files = Files.walk(directory.get())) {
             for (Path file :
                     files.filter(path -> path.toString().matches(".*\\.ya?ml")).sorted().toList()) {
                 try (MappingIterator<JsonNode> documents =

@@ -1,5 +1,6 @@
 package dev.portolan.daemon.federation;
 
+import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.model.resource.Document;
 
@@ -15,34 +16,15 @@ import java.util.stream.Stream;
 /**
  * A test fixture that loads third-party manifests written for a single cluster. They are read from
  * {@code shared/data/manifests} next to the repository, or from the data directory in the system
- * property {@code portolan.data}.
+ * property {@code portolan.shared}.
  */
 record RealManifests(Path root) {
     /** The API versions of Istio and Kustomize, which a plain cluster does not serve. */
     private static final String ADD_ON_API_VERSIONS = ".*istio\\.io/.*|kustomize\\..*";
 
     /** Locates the manifests; empty if the directory does not exist. */
-    static Optional<RealManifests> find() {
-        String configured = System.getProperty("portolan.data", "");
-        if (!configured.isEmpty()) {
-            return ifDirectory(Path.of(configured, "manifests"));
-        }
-        Path ancestor = Path.of("").toAbsolutePath();
-        while (ancestor != null) {
-            Optional<RealManifests> found = ifDirectory(ancestor.resolve("shared/data/manifests"));
-            if (found.isPresent()) {
-                return found;
-            }
-            ancestor = ancestor.getParent();
-        }
-        return Optional.empty();
-    }
+    static Optional<RealManifests> find() { return ConformanceData.sharedPath("data/manifests").map(RealManifests::new); }
 
-    private static Optional<RealManifests> ifDirectory(Path directory) {
-        return Files.isDirectory(directory)
-                ? Optional.of(new RealManifests(directory))
-                : Optional.empty();
-    }
 
     /**
      * Returns Online Boutique, a shop of eleven services, with its network policies and without its

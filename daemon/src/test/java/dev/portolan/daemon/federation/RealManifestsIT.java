@@ -1,5 +1,6 @@
 package dev.portolan.daemon.federation;
 
+import org.junit.jupiter.api.Assumptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -87,8 +88,7 @@ class RealManifestsIT {
         Optional<RealManifests> found = RealManifests.find();
         assumeTrue(
                 found.isPresent(),
-                "shared/data/manifests not found above the working directory; set -Dportolan.data"
-                        + " to the directory that contains manifests/");
+                "shared/data/manifests was not found next to the repository");
         RealManifests manifests = found.orElseThrow();
         APPLIED.put(BOUTIQUE, manifests.onlineBoutique());
         APPLIED.put(GUESTBOOK, manifests.guestbook());

@@ -1,5 +1,6 @@
 package dev.portolan.dns;
 
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.conformance.ConformanceCases;
@@ -23,12 +24,12 @@ import java.util.stream.Stream;
 /** Tests the validation of complete Corefiles, both real-world and invalid ones. */
 class CorefilesTest {
     static boolean corefilesAvailable() {
-        return ConformanceCases.sharedPath("data/corefiles").isPresent();
+        return ConformanceData.sharedPath("data/corefiles").isPresent();
     }
 
     static List<Path> corefiles() throws IOException {
         try (Stream<Path> files =
-                Files.list(ConformanceCases.sharedPath("data/corefiles").orElseThrow())) {
+                Files.list(ConformanceData.sharedPath("data/corefiles").orElseThrow())) {
             return files.filter(file -> file.toString().endsWith(".Corefile")).sorted().toList();
         }
     }

@@ -1,5 +1,6 @@
 package dev.portolan.dns;
 
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -45,7 +46,7 @@ class DashboardsIT {
     @TempDir private Path directory;
 
     static boolean dashboardAvailable() {
-        return ConformanceCases.sharedPath("data/dashboards/k8s-coredns.json").isPresent();
+        return ConformanceData.sharedPath("data/dashboards/k8s-coredns.json").isPresent();
     }
 
     @Test
@@ -85,7 +86,7 @@ class DashboardsIT {
         JsonNode dashboard =
                 new ObjectMapper()
                         .readTree(
-                                ConformanceCases.sharedPath("data/dashboards/k8s-coredns.json")
+                                ConformanceData.sharedPath("data/dashboards/k8s-coredns.json")
                                         .orElseThrow()
                                         .toFile());
         List<String> panelQueries = new ArrayList<>();

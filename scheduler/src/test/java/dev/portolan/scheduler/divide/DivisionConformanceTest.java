@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.divide;
 
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Runs another scheduler's division cases from {@code shared/spec/cases/division-cases.json}.
+ * Runs another scheduler's division cases.
  *
  * <p>Skips the deliberate differences: Portolan places partially where upstream fails, and packs
  * where upstream divides proportionally. Also skips overflow between cluster tiers, which a
@@ -30,12 +31,8 @@ final class DivisionConformanceTest {
             Set.of("webster", "staticWeight", "dynamicWeight");
 
     @TestFactory
-    Stream<DynamicTest> matchesUpstreamCases() throws IOException {
-        Path file = caseFile();
-        Assumptions.assumeTrue(file != null, "shared/spec/cases/division-cases.json is missing");
-        List<JsonNode> cases = new ArrayList<>();
-        Json.mapper().readTree(file.toFile()).path("cases").forEach(cases::add);
-        return cases.stream()
+    Stream<DynamicTest> matchesUpstreamCases() {
+return ConformanceData.cases("division").stream()
                 .filter(testCase -> STRATEGIES.contains(testCase.path("strategy").asText()))
                 .filter(testCase ->
                         !testCase.path("expectError").asBoolean() && !testCase.has("overflow"))
@@ -99,15 +96,4 @@ final class DivisionConformanceTest {
         return weight;
     }
 
-    private static @org.jspecify.annotations.Nullable Path caseFile() {
-        for (Path directory = Path.of("").toAbsolutePath();
-                directory != null;
-                directory = directory.getParent()) {
-            Path file = directory.resolve("shared/spec/cases/division-cases.json");
-            if (Files.exists(file)) {
-                return file;
-            }
-        }
-        return null;
-    }
 }

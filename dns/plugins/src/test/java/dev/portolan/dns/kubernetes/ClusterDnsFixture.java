@@ -1,5 +1,6 @@
 package dev.portolan.dns.kubernetes;
 
+import dev.portolan.model.fixture.ConformanceData;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -42,15 +43,13 @@ public final class ClusterDnsFixture {
 
     private final List<Document> objects = new ArrayList<>();
 
-    /** Loads a fixture from {@code dns-fixtures.json} and adds the given namespaces. */
+    /** Loads a conformance fixture and adds the given namespaces. */
     public static ClusterDnsFixture of(String fixture, List<String> namespaces) {
         JsonNode data =
-                ConformanceCases.read("dns-fixtures.json")
-                        .path("fixtures")
-                        .path(fixture)
-                        .path("data");
+                ConformanceData.dnsFixture(fixture);
         var cluster = new ClusterDnsFixture();
         namespaces.forEach(cluster::namespace);
+data.path("manifests").forEach(manifest -> cluster.objects.add(Document.copyOf((ObjectNode) manifest)));
         for (String field : List.of("services", "ServiceList")) {
             forEachWithField(data.path(field), "Name", cluster::addService);
         }

@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 /**
  * Checks name parsing, endpoint labels, metadata and service lookup against CoreDNS's test tables.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ClusterNameLookupConformanceTest {
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("kubernetes-excluded.txt");
@@ -77,7 +76,7 @@ class ClusterNameLookupConformanceTest {
 
     private static Stream<Case> cases(String kind) {
         return ConformanceCases.select(
-                        "dns-cases.json", json -> json.path("kind").asText().equals(kind))
+                        "dns", json -> json.path("kind").asText().equals(kind))
                 .stream()
                 .filter(json -> !EXCLUDED.containsKey(json.path("id").asText()))
                 .map(Case::new);
@@ -180,7 +179,7 @@ class ClusterNameLookupConformanceTest {
         DomainName zone = ServedCluster.longestMatchingZone(SETTINGS.zones(), name).orElseThrow();
         int type = Type.value(testCase.json().path("qtype").asText());
         ClusterIndex index =
-                ClusterDnsFixture.of("kubernetes.services_test", List.of("testns")).index();
+                ClusterDnsFixture.of(testCase.json().path("cluster").asText("kubernetes.services_test"), List.of("testns")).index();
         List<InetAddress> localAddresses = new ArrayList<>();
         for (JsonNode ip : testCase.fields().path("localIPs")) {
             localAddresses.add(InetAddress.ofLiteral(ip.path("args").path(0).asText()));
@@ -242,7 +241,7 @@ class ClusterNameLookupConformanceTest {
     void resolvesExternalAddresses(Case testCase) throws UnknownHostException {
         JsonNode fields = testCase.fields();
         var updater = new ClusterIndexUpdater(() -> Instant.EPOCH);
-        ClusterDnsFixture.of("kubernetes.external", List.of("testns")).publishTo(updater);
+        ClusterDnsFixture.of(testCase.json().path("cluster").asText("kubernetes.external"), List.of("testns")).publishTo(updater);
         updater.onSynced();
         DomainName zone = DomainName.parse("example.com.");
         var responder =

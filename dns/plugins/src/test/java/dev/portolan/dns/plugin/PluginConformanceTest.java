@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin;
 
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -29,6 +30,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import dev.portolan.dns.fixture.TestPluginChain;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,10 +40,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs CoreDNS's table-driven tests for the plugins that do not depend on other plugins. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class PluginConformanceTest {
     private static final Set<String> KINDS =
-            Set.of("acl", "any", "dns64", "local", "loadbalance", "metrics", "truncate", "whoami");
+            Set.of("acl", "any", "dns64", "local", "loadbalance", "metrics", "served", "truncate", "whoami");
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("plugins-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
@@ -50,7 +52,7 @@ class PluginConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "dns-cases.json",
+                        "dns",
                         node ->
                                 KINDS.contains(node.path("kind").asText())
                                         || node.path("fixture").asText().startsWith("hosts."))
@@ -61,7 +63,7 @@ class PluginConformanceTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void matchesCoreDnsTestTable(Case testCase) throws IOException {
+    void matchesCoreDnsTestTable(Case testCase) throws Exception {
         JsonNode row = testCase.json().path("fields");
         switch (testCase.json().path("kind").asText()) {
             case "acl" -> checkAcl(testCase.json(), row);
@@ -71,7 +73,8 @@ class PluginConformanceTest {
             case "local" -> checkLocal(testCase.json(), row);
             case "metrics" -> checkMetrics(testCase.json(), row);
             case "whoami" -> checkWhoami(row);
-            case "query" -> checkHosts(testCase.json());
+            case "served" -> checkWholeChain(testCase.json());
+case "query" -> checkHosts(testCase.json());
             default -> throw new AssertionError("unsupported kind of case: " + testCase);
         }
         PASSED.incrementAndGet();
@@ -281,10 +284,7 @@ class PluginConformanceTest {
 
     private void checkHosts(JsonNode json) throws IOException {
         JsonNode fixture =
-                ConformanceCases.read("dns-fixtures.json")
-                        .path("fixtures")
-                        .path(json.path("fixture").asText())
-                        .path("data");
+                ConformanceData.dnsFixture(json.path("fixture").asText());
         Path file =
                 Files.writeString(directory.resolve("hosts"), fixture.path("hosts_text").asText());
         PluginUnderTest hosts =
@@ -312,7 +312,18 @@ class PluginConformanceTest {
                 .collect(Collectors.toList());
     }
 
-    record Case(JsonNode json) {
+    /** Serves the case's directives and compares the response with the one recorded from CoreDNS. */
+private void checkWholeChain(JsonNode json) throws Exception {
+JsonNode fixture = ConformanceData.dnsFixture(json.path("fixture").asText());
+Path zone = Files.writeString(directory.resolve("zone"), fixture.path("zone_text").asText());
+String directives = json.path("directives").asText().replace("FIXTURE", zone.toString());
+Query query = query(json.path("qname").asText(), Type.value(json.path("qtype").asText()));
+try (var chain = TestPluginChain.of(". {\n" + directives + "\n}", Optional::empty)) {
+ExpectedAnswer.of(json).check(query, chain.query(query));
+}
+}
+
+record Case(JsonNode json) {
         @Override
         public String toString() {
             return json.path("id").asText()

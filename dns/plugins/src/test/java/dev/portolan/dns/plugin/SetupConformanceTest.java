@@ -27,7 +27,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Checks that each supported plugin accepts and rejects the same directives as in CoreDNS. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class SetupConformanceTest {
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("setup-excluded.txt");
@@ -47,7 +46,7 @@ class SetupConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "corefile-cases.json",
+                        "corefile",
                         node ->
                                 node.path("kind").asText().equals("plugin-setup")
                                         && CorefilePlugins.find(node.path("plugin").asText())

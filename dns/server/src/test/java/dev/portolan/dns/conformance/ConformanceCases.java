@@ -1,5 +1,6 @@
 package dev.portolan.dns.conformance;
 
+import dev.portolan.model.fixture.ConformanceData;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -16,55 +17,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/**
- * A loader for the conformance cases in the optional {@code shared} directory, next to or above the
- * repository.
- */
+/** Selects DNS conformance cases from {@link ConformanceData}, and reports how many ran. */
 public final class ConformanceCases {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    
 
     private ConformanceCases() {}
 
-    /** Returns the path of a file or directory in {@code shared}, if it exists. */
-    public static Optional<Path> sharedPath(String name) {
-        String property = System.getProperty("portolan.shared", "");
-        if (!property.isEmpty()) {
-            return Optional.of(Path.of(property, name)).filter(Files::exists);
-        }
-        for (Path directory = Path.of("").toAbsolutePath();
-                directory != null;
-                directory = directory.getParent()) {
-            Path candidate = directory.resolve("shared").resolve(name);
-            if (Files.exists(candidate)) {
-                return Optional.of(candidate);
-            }
-        }
-        return Optional.empty();
-    }
 
-    /** Returns true if the cases are available. Tests that need them are skipped otherwise. */
-    public static boolean present() {
-        return sharedPath("spec/cases/dns-cases.json").isPresent();
-    }
 
-    public static JsonNode read(String file) {
-        Path path = sharedPath("spec/cases/" + file).orElseThrow();
-        try {
-            return MAPPER.readTree(path.toFile());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
 
-    public static List<JsonNode> select(String file, Predicate<JsonNode> filter) {
-        List<JsonNode> selected = new ArrayList<>();
-        for (JsonNode node : read(file).path("cases")) {
-            if (filter.test(node)) {
-                selected.add(node);
-            }
-        }
-        return selected;
-    }
+    public static List<JsonNode> select(String suite, Predicate<JsonNode> filter) {
+return ConformanceData.cases(suite).stream().filter(filter).toList();
+}
+
+/** Returns a case's scenario: its {@code table} field, or the table in a source such as {@code x_test.go:TABLE#ROW}. */
+public static String table(JsonNode testCase) {
+return testCase.path("table").asText(testCase.path("source").asText().replaceAll(".*:|#.*", ""));
+}
 
     /**
      * Returns the reason for each excluded case by ID, read from a resource with {@code ID reason}

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 /**
  * Checks that server block keys, zones, networks and upstream addresses are parsed as in CoreDNS.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class KeyConformanceTest {
     private static final Set<String> KINDS =
             Set.of(
@@ -39,7 +38,7 @@ class KeyConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "corefile-cases.json", node -> KINDS.contains(node.path("kind").asText()))
+                        "corefile", node -> KINDS.contains(node.path("kind").asText()))
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);

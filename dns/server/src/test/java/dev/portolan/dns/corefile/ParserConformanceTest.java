@@ -1,5 +1,7 @@
 package dev.portolan.dns.corefile;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -27,7 +29,6 @@ import java.util.stream.Stream;
 /**
  * Compares tokens, line numbers and error messages with the recorded output of CoreDNS's parser.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ParserConformanceTest {
     /** The kinds of cases that were recorded without a list of valid directives. */
     private static final Set<String> ANY_DIRECTIVE =
@@ -44,8 +45,8 @@ class ParserConformanceTest {
 
     @BeforeAll
     static void writeImportedFiles() throws IOException {
-        JsonNode files =
-                ConformanceCases.read("dns-fixtures.json").at("/fixtures/caddy.testdata/data");
+        ObjectNode files = ConformanceData.dnsFixture("imports").deepCopy();
+ConformanceData.dnsFixture("caddy.testdata").forEachEntry(files::set);
         Files.createDirectories(directory.resolve("testdata"));
         for (Map.Entry<String, JsonNode> file : files.properties()) {
             Files.writeString(
@@ -54,7 +55,7 @@ class ParserConformanceTest {
     }
 
     static Stream<Case> cases() {
-        return ConformanceCases.select("corefile-cases.json", node -> node.has("parse")).stream()
+        return ConformanceCases.select("corefile", node -> node.has("parse")).stream()
                 .map(Case::new);
     }
 

@@ -30,7 +30,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Checks that reverse lookups reach server blocks with CIDR keys as in CoreDNS. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ReverseRoutingConformanceTest {
     /** The server block key that each CoreDNS test uses. */
     private static final Map<String, String> KEYS =
@@ -43,20 +42,20 @@ class ReverseRoutingConformanceTest {
 
     static Stream<JsonNode> cases() {
         return ConformanceCases.select(
-                "dns-cases.json", node -> node.path("kind").asText().equals("reverse-zone-routing"))
+                "dns", node -> node.path("kind").asText().equals("reverse-zone-routing"))
                 .stream();
     }
 
     @ParameterizedTest
     @MethodSource("cases")
     void routesOnlyAddressesInsideNetwork(JsonNode testCase) {
-        String test = testCase.path("source").asText().replaceFirst(".*:(\\w+)#.*", "$1");
+        String key = testCase.path("key").asText(KEYS.get(ConformanceCases.table(testCase)));
         String address = testCase.path("fields").path("addr").asText();
         DomainName name =
                 IpLiteral.parse(address)
                         .map(ReverseZones::nameOf)
                         .orElseGet(() -> DomainName.parse(address));
-        Corefile corefile = Corefile.parse(KEYS.get(test) + " {\n}\n");
+        Corefile corefile = Corefile.parse(key + " {\n}\n");
         ServerPlan plan = ServerPlanner.plan(corefile, List.of(), services(), 53, "");
         Query query = Query.of(name, RecordType.PTR);
 

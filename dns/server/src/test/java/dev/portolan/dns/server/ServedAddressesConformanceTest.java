@@ -27,13 +27,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Checks listener grouping, zone conflicts and the startup banner against CoreDNS. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ServedAddressesConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     private static Stream<Case> casesOfKind(String kind) {
         return ConformanceCases.select(
-                        "corefile-cases.json", node -> node.path("kind").asText().equals(kind))
+                        "corefile", node -> node.path("kind").asText().equals(kind))
                 .stream()
                 .map(Case::new);
     }

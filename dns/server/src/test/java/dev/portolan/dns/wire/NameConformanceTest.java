@@ -20,14 +20,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Checks joining names, trimming zones and parsing reverse names against CoreDNS. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class NameConformanceTest {
     private static final Set<String> KINDS = Set.of("name-join", "trim-zone", "reverse-name");
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<JsonNode> cases() {
         return ConformanceCases.select(
-                "dns-cases.json", node -> KINDS.contains(node.path("kind").asText()))
+                "dns", node -> KINDS.contains(node.path("kind").asText()))
                 .stream();
     }
 

@@ -1,5 +1,6 @@
 package dev.portolan.dns.zone;
 
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,16 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Checks DNAME substitution and alias loops against CoreDNS's test tables. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class AliasConformanceTest {
     static List<JsonNode> substitutions() {
         return ConformanceCases.select(
-                "dns-cases.json", json -> json.path("kind").asText().equals("dname-substitution"));
+                "dns", json -> json.path("kind").asText().equals("dname-substitution"));
     }
 
     static List<JsonNode> loops() {
         return ConformanceCases.select(
-                "dns-cases.json", json -> json.path("kind").asText().equals("file-loop"));
+                "dns", json -> json.path("kind").asText().equals("file-loop"));
     }
 
     @ParameterizedTest
@@ -49,10 +49,7 @@ class AliasConformanceTest {
     @MethodSource("loops")
     void handlesAliasLoopsLikeCoreDns(JsonNode json) throws IOException {
         String text =
-                ConformanceCases.read("dns-fixtures.json")
-                        .path("fixtures")
-                        .path("test.loopDB")
-                        .path("data")
+                ConformanceData.dnsFixture(json.path("fixture").asText("test.loopDB"))
                         .path("zone_text")
                         .asText();
         Zone zone = ZoneFile.parse(text, DomainName.parse("example.com."));

@@ -36,7 +36,7 @@ class AutoPluginTest {
 
     static List<JsonNode> cases() {
         return ConformanceCases.select(
-                "dns-cases.json", json -> json.path("kind").asText().equals("auto"));
+                "dns", json -> json.path("kind").asText().equals("auto"));
     }
 
     /**
@@ -45,7 +45,6 @@ class AutoPluginTest {
      */
     @ParameterizedTest
     @MethodSource("cases")
-    @EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
     void answersOnlyNamesCoveredByBothDirectiveAndZoneFile(JsonNode json) throws IOException {
         JsonNode fields = json.path("fields");
         for (JsonNode name : fields.path("names")) {

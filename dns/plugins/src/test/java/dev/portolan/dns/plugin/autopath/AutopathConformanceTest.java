@@ -53,12 +53,11 @@ class AutopathConformanceTest {
     }
 
     private static Stream<Case> cases(java.util.function.Predicate<JsonNode> filter) {
-        return ConformanceCases.present()
-                ? ConformanceCases.select("dns-cases.json", filter).stream().map(Case::new)
-                : Stream.empty();
+        return  ConformanceCases.select("dns", filter).stream().map(Case::new)
+                ;
     }
 
-    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @ParameterizedTest(name = "{0}")
     @MethodSource("answerCases")
     void answersWithTheFirstNameThatExists(Case testCase) throws IOException {
         Query query =
@@ -72,7 +71,7 @@ class AutopathConformanceTest {
         PASSED.incrementAndGet();
     }
 
-    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @ParameterizedTest(name = "{0}")
     @MethodSource("triggerCases")
     void searchesOnlyForNamesInFirstSearchDomain(Case testCase) throws IOException {
         DomainName name = DomainName.parse(testCase.json().path("qname").asText());

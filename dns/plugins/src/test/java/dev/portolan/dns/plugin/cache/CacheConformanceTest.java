@@ -41,7 +41,6 @@ import java.util.stream.Stream;
  * Checks cacheability, TTLs and stale serving against the test tables of CoreDNS's {@code cache}
  * plugin.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class CacheConformanceTest {
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("cache-excluded.txt");
@@ -78,7 +77,7 @@ class CacheConformanceTest {
 
     private static Stream<Case> select(String caseKind) {
         return ConformanceCases.select(
-                        "dns-cases.json", node -> node.path("kind").asText().equals(caseKind))
+                        "dns", node -> node.path("kind").asText().equals(caseKind))
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);
@@ -113,9 +112,7 @@ class CacheConformanceTest {
     @MethodSource("expiryCases")
     void expiresEntriesLikeCoreDns(Case testCase) {
         JsonNode fields = testCase.json().path("fields");
-        Matcher table = Pattern.compile(":Test(\\w+)#").matcher(testCase.source());
-        assertThat(table.find()).isTrue();
-        switch (table.group(1)) {
+        switch (ConformanceCases.table(testCase.json()).replaceFirst("^Test", "")) {
             case "ServeFromStaleCache" -> checkServeStale(fields);
             case "ServeFromStaleCacheResponseTTL" -> checkStaleTtl(fields);
             case "ServeFromStaleCacheFetchVerify" -> checkVerifyMode(fields);
@@ -281,6 +278,7 @@ class CacheConformanceTest {
         }
 
         boolean isCached() {
+if (json.has("cached")) { return json.get("cached").asBoolean(); }
             Matcher row = Pattern.compile("cacheTestCases#(\\d+)").matcher(source());
             return !row.find() || !UNCACHED_ROWS.containsKey(Integer.parseInt(row.group(1)));
         }

@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin.dnssec;
 
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -46,10 +47,9 @@ import java.util.stream.Stream;
  * key, so the test compares which RRsets are signed and verifies the signatures with a generated
  * key.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class SigningConformanceTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    private static final String ZONE = "miek.nl.";
+    
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     @TempDir Path directory;
@@ -58,29 +58,27 @@ class SigningConformanceTest {
     private Plugin plugin;
     private UnsignedZoneHandler zone;
 
-    @BeforeEach
-    void start() throws Exception {
-        key = DnssecKeyFiles.write(directory.resolve("Kmiek.nl"), ZONE, DnssecKeyFiles.KSK_FLAGS);
+    private void start(String fixtureName) throws Exception {
+JsonNode fixture = ConformanceData.dnsFixture(fixtureName);
+String origin = fixture.path("origin").asText("miek.nl.");
+        key = DnssecKeyFiles.write(directory.resolve("Kzone"), origin, DnssecKeyFiles.KSK_FLAGS);
         plugin =
                 PluginSetupRunner.plugin(
                         new DnssecSetup(),
-                        "dnssec miek.nl {\nkey file " + directory.resolve("Kmiek.nl.key") + "\n}",
+                        "dnssec " + origin + " {\nkey file " + directory.resolve("Kzone.key") + "\n}",
                         () -> NOW,
                         new ServerContext());
         zone =
                 new UnsignedZoneHandler(
-                        ZONE,
-                        ConformanceCases.read("dns-fixtures.json")
-                                .path("fixtures")
-                                .path("dnssec.dbMiekNL")
-                                .path("data")
+                        origin,
+                        fixture
                                 .path("zone_text")
                                 .asText());
     }
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "dns-cases.json",
+                        "dns",
                         node -> node.path("fixture").asText().startsWith("dnssec."))
                 .stream()
                 .map(Case::new);
@@ -90,6 +88,7 @@ class SigningConformanceTest {
     @MethodSource("cases")
     void signsSameRrsetsAsCoreDns(Case testCase) throws Exception {
         JsonNode json = testCase.json();
+start(json.path("fixture").asText());
 
         Reply reply =
                 resolve(
@@ -108,26 +107,28 @@ class SigningConformanceTest {
 
     @Test
     void provesWhetherDelegationIsSecure() throws Exception {
-        Reply signed = resolve("deleg.miek.nl.", "A", true);
+start("dnssec.harbor");
+        Reply signed = resolve("island.harbor.test.", "A", true);
         assertThat(formatRecords(signed.authority()))
-                .contains("deleg.miek.nl. 1800 RRSIG DS 13 3 miek.nl.")
+                .contains("island.harbor.test. 600 RRSIG DS 13 3 harbor.test.")
                 .noneMatch(text -> text.contains("RRSIG NS"));
 
-        Reply unsigned = resolve("unsigned.miek.nl.", "DS", true);
+        Reply unsigned = resolve("reef.harbor.test.", "DS", true);
         assertThat(formatRecords(unsigned.authority()))
                 .contains(
-                        "unsigned.miek.nl. 1800 NSEC \\000.unsigned.miek.nl. NS RRSIG NSEC",
-                        "unsigned.miek.nl. 1800 RRSIG NSEC 13 3 miek.nl.");
+                        "reef.harbor.test. 600 NSEC \\000.reef.harbor.test. NS RRSIG NSEC",
+                        "reef.harbor.test. 600 RRSIG NSEC 13 3 harbor.test.");
         assertSignaturesVerify(signed);
         assertSignaturesVerify(unsigned);
     }
 
     @Test
     void doesNotSignWithoutDoFlag() throws Exception {
-        assertThat(resolve("a.miek.nl.", "A", false).allRecords())
+start("dnssec.harbor");
+        assertThat(resolve("www.harbor.test.", "A", false).allRecords())
                 .extracting(ResourceRecord::type)
                 .doesNotContain(Type.RRSIG);
-        assertThat(resolve("wwwww.miek.nl.", "A", false).code()).isEqualTo(Rcode.NXDOMAIN);
+        assertThat(resolve("missing.harbor.test.", "A", false).code()).isEqualTo(Rcode.NXDOMAIN);
     }
 
     private Reply resolve(String name, String type, boolean dnssecOk) {

@@ -25,7 +25,6 @@ import java.util.Optional;
  * Checks CNAMEs that point outside a zone file, to names for which another plugin returns NXDOMAIN,
  * SERVFAIL or NODATA.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ExternalCnameConformanceTest {
     private static final String ZONE =
             """
@@ -45,8 +44,8 @@ class ExternalCnameConformanceTest {
 
     static List<JsonNode> cases() {
         return ConformanceCases.select(
-                "dns-cases.json",
-                json -> json.path("source").asText().contains("test/file_upstream_test.go"));
+                "dns",
+                json -> json.path("kind").asText().equals("external-cname") || json.path("source").asText().contains("test/file_upstream_test.go"));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin.file;
 
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -47,7 +48,6 @@ import java.util.stream.Stream;
  * Checks zone file responses against CoreDNS's test tables and against responses recorded from a
  * running CoreDNS.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ZoneConformanceTest {
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("zone-excluded.txt");
@@ -78,7 +78,7 @@ class ZoneConformanceTest {
     private static final Pattern FALLTHROUGH_TABLE = Pattern.compile("fallsWithTestCases#(\\d)");
 
     static Stream<Case> cases() {
-        return ConformanceCases.select("dns-cases.json", ZoneConformanceTest::isZoneCase).stream()
+        return ConformanceCases.select("dns", ZoneConformanceTest::isZoneCase).stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);
     }
@@ -198,11 +198,6 @@ class ZoneConformanceTest {
         }
     }
 
-    /** A lazy holder, because the fixture file may be absent. */
-    private static final class Fixtures {
-        private static final JsonNode ALL =
-                ConformanceCases.read("dns-fixtures.json").path("fixtures");
-    }
 
     record ZoneFixture(String fixture, String origin, String text) {
         Zone load() {
@@ -222,7 +217,7 @@ class ZoneConformanceTest {
         /** Returns the case's zone text and origin. */
         ZoneFixture zoneFixture() {
             String fixture = json.path("fixture").asText();
-            String text = Fixtures.ALL.path(fixture).path("data").path("zone_text").asText();
+            String text = ConformanceData.dnsFixture(fixture).path("zone_text").asText();
             Matcher owner = FIRST_OWNER.matcher(text);
             String origin = owner.find() ? owner.group(1) : "miek.nl.";
             return new ZoneFixture(

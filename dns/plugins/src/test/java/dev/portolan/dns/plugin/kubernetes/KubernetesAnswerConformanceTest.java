@@ -31,7 +31,6 @@ import java.util.stream.Stream;
  * Checks cluster DNS responses against CoreDNS's test tables and against responses recorded from a
  * running CoreDNS.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class KubernetesAnswerConformanceTest {
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("kubernetes-excluded.txt");
@@ -40,13 +39,13 @@ class KubernetesAnswerConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "dns-cases.json",
+                        "dns",
                         json ->
                                 json.path("fixture").asText().startsWith("kubernetes.")
                                         || json.path("fixture").asText().equals("k8s_external"))
                 .stream()
                 .filter(json -> !EXCLUDED.containsKey(json.path("id").asText()))
-                .map(Case::new);
+                .filter(json -> !json.path("kind").asText().equals("kubernetes-transfer")).map(Case::new);
     }
 
     @ParameterizedTest(name = "{0}")

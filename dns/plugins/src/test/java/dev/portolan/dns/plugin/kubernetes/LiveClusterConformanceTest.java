@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin.kubernetes;
 
+import dev.portolan.model.fixture.ConformanceData;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -29,7 +30,6 @@ import java.util.stream.Stream;
  * Replays the live-cluster tests of coredns/ci, and the examples of the Kubernetes DNS
  * specification 1.1.0 and KEP-1645, against in-memory fixtures.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class LiveClusterConformanceTest {
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("kubernetes-live-excluded.txt");
@@ -61,7 +61,7 @@ class LiveClusterConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "dns-cases.json",
+                        "dns",
                         json ->
                                 json.path("fixture").asText().equals("ci.dns-test.yaml")
                                         || json.path("kind").asText().equals("spec"))
@@ -107,12 +107,9 @@ class LiveClusterConformanceTest {
     private static ClusterDnsFixture ciCluster() {
         var cluster = new ClusterDnsFixture();
         cluster.object("Pod", "test-1/client", "{status:{phase:'Running',podIP:'127.0.0.1'}}");
-        if (!ConformanceCases.present()) {
-            return cluster;
-        }
+        
         JsonNode objects =
-                ConformanceCases.read("dns-fixtures.json")
-                        .at("/fixtures/ci.dns-test.yaml/data/objects");
+                ConformanceData.dnsFixture("ci.dns-test.yaml").path("objects").deepCopy();
         for (JsonNode object : objects) {
             String path = object.path("namespace").asText() + "/" + object.path("name").asText();
             switch (object.path("kind").asText()) {

@@ -1,5 +1,8 @@
 package dev.portolan.dns.plugin.kubernetes;
 
+import org.junit.jupiter.api.Assumptions;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.conformance.ConformanceCases;
@@ -21,18 +24,26 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import java.util.List;
 
 /** Checks zone transfers of a cluster zone against CoreDNS's. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class TransferConformanceTest {
     private static final Query AXFR_QUERY =
             Query.of(DomainName.parse("cluster.local."), RecordType.AXFR);
 
     @Test
-    void transfersSameRecordsAsCoreDns() {
-        Reply reply = chain("transfer {\nto *\n}").query(requestOver(DnsTransport.TCP));
+    void transfersRecordedServiceRecords() {
+JsonNode recorded = ConformanceCases.select("dns", json -> json.path("kind").asText().equals("kubernetes-transfer")).getFirst();
+Reply reply = chain(recorded.path("fixture").asText(), "transfer {\nto *\n}").query(requestOver(DnsTransport.TCP));
+
+// CoreDNS 1.8.4 omits the zone's NS record and its glue, and its serial is the time of day.
+assertThat(reply.answers()).extracting(TransferConformanceTest::format).filteredOn(line -> line.contains(".svc.")).containsExactlyInAnyOrderElementsOf(recorded.path("answer").valueStream().map(JsonNode::asText).filter(line -> line.contains(".svc.")).toList());
+}
+
+@Test
+void transfersSameRecordsAsCoreDns() {
+Assumptions.assumeTrue(ConformanceData.dnsFixture("kubernetes.axfr").isObject(), "needs the shared cases");
+Reply reply = chain("kubernetes.serve", "transfer {\nto *\n}").query(requestOver(DnsTransport.TCP));
 
         String zone =
-                ConformanceCases.read("dns-fixtures.json")
-                        .at("/fixtures/kubernetes.axfr/data/zone_text")
+                ConformanceData.dnsFixture("kubernetes.axfr").path("zone_text")
                         .asText();
         assertThat(reply.answers())
                 .extracting(TransferConformanceTest::format)
@@ -47,9 +58,9 @@ class TransferConformanceTest {
 
     @Test
     void refusesAxfrWithoutTransferPluginOrOverUdp() {
-        assertThat(chain("").query(requestOver(DnsTransport.TCP)).code())
+        assertThat(chain("kubernetes.harbor", "").query(requestOver(DnsTransport.TCP)).code())
                 .isEqualTo(ResponseCode.REFUSED);
-        assertThat(chain("transfer {\nto *\n}").query(requestOver(DnsTransport.UDP)).code())
+        assertThat(chain("kubernetes.harbor", "transfer {\nto *\n}").query(requestOver(DnsTransport.UDP)).code())
                 .isEqualTo(ResponseCode.REFUSED);
     }
 
@@ -58,7 +69,7 @@ class TransferConformanceTest {
         return record.toString().replaceAll("\\s+", " ").replaceAll(":0(:0)+:", "::");
     }
 
-    private static TestPluginChain chain(String transferDirective) {
+    private static TestPluginChain chain(String fixture, String transferDirective) {
         return TestPluginChain.of(
                 """
                 . {
@@ -70,7 +81,7 @@ class TransferConformanceTest {
                 }
                 """
                         .formatted(transferDirective),
-                ClusterDnsFixture.of("kubernetes.serve", List.of("testns", "kube-system")).source(),
+                ClusterDnsFixture.of(fixture, List.of("testns", "kube-system")).source(),
                 TestPluginChain::fallthroughReply);
     }
 

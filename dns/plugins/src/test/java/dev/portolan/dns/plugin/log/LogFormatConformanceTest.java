@@ -18,13 +18,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Runs CoreDNS's test cases for parsing log formats. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class LogFormatConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<JsonNode> cases() {
         return ConformanceCases.select(
-                "dns-cases.json", node -> node.path("kind").asText().equals("log-format"))
+                "dns", node -> node.path("kind").asText().equals("log-format"))
                 .stream();
     }
 

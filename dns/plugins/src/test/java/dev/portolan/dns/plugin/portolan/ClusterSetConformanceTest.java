@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin.portolan;
 
+import dev.portolan.model.fixture.ConformanceData;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.discovery.catalog.ServiceCatalog;
@@ -28,7 +29,6 @@ import java.util.stream.Stream;
  * Compares responses, decoded by dnsjava, with those of CoreDNS's multicluster plugins and the
  * examples in KEP-1645.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class ClusterSetConformanceTest {
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("dns-excluded.txt");
@@ -36,7 +36,7 @@ class ClusterSetConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "dns-cases.json", ClusterSetConformanceTest::isClusterSetCase)
+                        "dns", ClusterSetConformanceTest::isClusterSetCase)
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);
@@ -81,7 +81,7 @@ class ClusterSetConformanceTest {
     private static boolean isClusterSetCase(JsonNode json) {
         return json.path("mode").asText().equals("multicluster")
                 || json.path("fixture").asText().equals("multicluster")
-                || (json.path("mode").asText().equals("default") && appliesToClusterSet(json))
+                || (json.path("fixture").asText().equals("kubernetes.serve") && json.path("mode").asText().equals("default") && appliesToClusterSet(json))
                 || (json.path("kind").asText().equals("spec")
                         && json.path("source").asText().contains("KEP-1645"));
     }
@@ -113,10 +113,7 @@ class ClusterSetConformanceTest {
         }
         String fixture = json.path("fixture").asText();
         return FixtureCatalog.of(
-                ConformanceCases.read("dns-fixtures.json")
-                        .path("fixtures")
-                        .path(fixture)
-                        .path("data"));
+                ConformanceData.dnsFixture(fixture));
     }
 
     record Case(JsonNode json) {

@@ -46,7 +46,6 @@ import java.util.stream.StreamSupport;
  * compared, because Lighthouse omits the SOA from negative responses and the addresses from SRV
  * responses.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class LighthouseConformanceTest {
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("lighthouse-excluded.txt");
@@ -55,7 +54,7 @@ class LighthouseConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "dns-cases.json",
+                        "dns",
                         node -> node.path("kind").asText().equals("query-lighthouse"))
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))

@@ -1,5 +1,6 @@
 package dev.portolan.dns.plugin.rewrite;
 
+import dev.portolan.dns.conformance.ConformanceCases;
 import static dev.portolan.dns.fixture.CorefilePlugins.quoted;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -29,7 +30,7 @@ record RewriteCase(JsonNode json) {
      * Extracts the table name from the source reference {@code .../name_test.go:TABLE#ROW@LINE}.
      */
     String table() {
-        return json.path("source").asText().replaceAll(".*:|#.*", "");
+        return ConformanceCases.table(json);
     }
 
     JsonNode field(String field) {

@@ -36,7 +36,6 @@ import java.util.stream.Stream;
  * Runs the table-driven tests of CoreDNS's rewrite plugin. Some rows contain only input and output;
  * their rules are reconstructed here from the names they use.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class RewriteConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
@@ -93,7 +92,7 @@ class RewriteConformanceTest {
 
     static Stream<RewriteCase> cases() {
         return ConformanceCases.select(
-                        "dns-cases.json", node -> node.path("kind").asText().equals("rewrite"))
+                        "dns", node -> node.path("kind").asText().equals("rewrite"))
                 .stream()
                 .map(RewriteCase::new);
     }

@@ -20,13 +20,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Checks that the parser accepts and rejects the same rewrite rules as CoreDNS. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class RewriteSyntaxConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "corefile-cases.json",
+                        "corefile",
                         node -> node.path("kind").asText().equals("rewrite-rule-args"))
                 .stream()
                 .map(Case::new);

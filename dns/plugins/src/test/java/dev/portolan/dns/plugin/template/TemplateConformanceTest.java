@@ -35,7 +35,6 @@ import java.util.stream.Stream;
  * Runs the table-driven tests of CoreDNS's template plugin. For a row without a Corefile, one is
  * generated from the row's fields.
  */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class TemplateConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
@@ -44,7 +43,7 @@ class TemplateConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "dns-cases.json", node -> node.path("kind").asText().equals("template"))
+                        "dns", node -> node.path("kind").asText().equals("template"))
                 .stream()
                 .map(Case::new);
     }

@@ -46,7 +46,6 @@ import java.util.stream.Stream;
 import javax.crypto.spec.SecretKeySpec;
 
 /** Runs CoreDNS's table-driven tests for required signatures and TSIG errors. */
-@EnabledIf("dev.portolan.dns.conformance.ConformanceCases#present")
 class TsigConformanceTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final DomainName KEY = DomainName.parse("test.key.");
@@ -54,19 +53,19 @@ class TsigConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<Case> requirementCases() {
-        return select("TestServeDNS#");
+        return select("TestServeDNS");
     }
 
     static Stream<Case> errorCases() {
-        return select("TestServeDNSTsigErrors#");
+        return select("TestServeDNSTsigErrors");
     }
 
     private static Stream<Case> select(String table) {
         return ConformanceCases.select(
-                        "dns-cases.json",
+                        "dns",
                         node ->
                                 node.path("kind").asText().equals("tsig")
-                                        && node.path("source").asText().contains(table))
+                                        && ConformanceCases.table(node).equals(table))
                 .stream()
                 .map(Case::new);
     }

@@ -1,0 +1,90 @@
+# The inputs are written by hand. scripts/record-conformance writes the sources and the expected values.
+- source: recorded from CoreDNS-1.8.4
+  recorder: setup
+  kind: plugin-setup
+  cases:
+  - {plugin: acl, input: "acl {\nblock type MX net 198.51.100.0/24\n}", should_err: false}
+  - {plugin: acl, input: "acl {\nallow net 2001:db8::/48\nfilter\n}", should_err: false}
+  - {plugin: acl, input: "acl {\ndeny\n}", should_err: true}
+  - {plugin: acl, input: "acl {\nblock net 198.51.100.0/40\n}", should_err: true}
+  - {plugin: acl, input: "acl {\nblock type NOPE\n}", should_err: true}
+  - {plugin: bufsize, input: bufsize 1400, should_err: false}
+  - {plugin: bufsize, input: bufsize 511, should_err: true}
+  - {plugin: bufsize, input: bufsize 4097, should_err: true}
+  - {plugin: bufsize, input: bufsize 600 700, should_err: true}
+  - {plugin: cache, input: cache 45 harbor.test, should_err: false}
+  - {plugin: cache, input: cache 0, should_err: true}
+  - {plugin: cache, input: "cache {\nsuccess 2048 90 10\ndenial 1024 20\n}", should_err: false}
+  - {plugin: cache, input: "cache {\nsuccess many\n}", should_err: true}
+  - {plugin: cache, input: "cache {\nprefetch 3 2m 25%\n}", should_err: false}
+  - {plugin: cache, input: "cache {\nprefetch 3 2m 5%\n}", should_err: true}
+  - {plugin: cache, input: "cache {\nserve_stale 10m\n}", should_err: false}
+  - {plugin: cache, input: "cache {\nserve_stale -1m\n}", should_err: true}
+  - {plugin: cache, input: "cache {\nsize 4\n}", should_err: true}
+  - {plugin: cancel, input: cancel 2s, should_err: false}
+  - {plugin: cancel, input: cancel soon, should_err: true}
+  - {plugin: dns64, input: 'dns64 2001:db8:64::/96', should_err: false}
+  - {plugin: dns64, input: 'dns64 2001:db8:64::/100', should_err: true}
+  - {plugin: dns64, input: "dns64 {\ntranslate_all\n}", should_err: false}
+  - {plugin: errors, input: "errors {\nconsolidate 30s timeout\n}", should_err: false}
+  - {plugin: errors, input: "errors {\nconsolidate often timeout\n}", should_err: true}
+  - {plugin: errors, input: "errors {\nconsolidate 30s (\n}", should_err: true}
+  - {plugin: forward, input: 'forward . 127.0.0.2 127.0.0.3:5353', should_err: false}
+  - {plugin: forward, input: forward ., should_err: true}
+  - {plugin: forward, input: "forward . 127.0.0.2 {\npolicy sequential\nmax_fails 4\nexpire 20s\n}", should_err: false}
+  - {plugin: forward, input: "forward . 127.0.0.2 {\npolicy fastest\n}", should_err: true}
+  - {plugin: forward, input: "forward . 127.0.0.2 {\nmax_fails -2\n}", should_err: true}
+  - {plugin: forward, input: "forward . 127.0.0.2 {\nmax_concurrent -2\n}", should_err: true}
+  - {plugin: forward, input: "forward . 127.0.0.2 {\nforce_tcp yes\n}", should_err: true}
+  - {plugin: forward, input: "forward . tls://127.0.0.2 {\ntls_servername dns.harbor.test\n}", should_err: false}
+  - {plugin: forward, input: "forward . 127.0.0.2 {\nexcept\n}", should_err: true}
+  - {plugin: hosts, input: "hosts {\n192.0.2.1 tug.harbor.test\nttl 20\nno_reverse\n}", should_err: false}
+  - {plugin: hosts, input: "hosts {\nttl 0\n}", should_err: true}
+  - {plugin: hosts, input: "hosts {\nreload never\n}", should_err: true}
+  - {plugin: kubernetes, input: "kubernetes {\npods sometimes\n}", should_err: true}
+  - {plugin: kubernetes, input: "kubernetes {\nttl 3601\n}", should_err: true}
+  - {plugin: kubernetes, input: "kubernetes {\nnamespaces\n}", should_err: true}
+  - {plugin: loadbalance, input: loadbalance round_robin, should_err: false}
+  - {plugin: loadbalance, input: loadbalance shortest, should_err: true}
+  - {plugin: log, input: "log . {\nclass denial error\n}", should_err: false}
+  - {plugin: log, input: "log . {\nclass loud\n}", should_err: true}
+  - {plugin: reload, input: reload 20s 5s, should_err: false}
+  - {plugin: reload, input: reload 1s, should_err: true}
+  - {plugin: reload, input: reload 20s 5s 1s, should_err: true}
+  - {plugin: template, input: "template IN TXT {\nrcode REFUSED\n}", should_err: false}
+  - {plugin: template, input: template IN, should_err: true}
+  - {plugin: template, input: template XX A, should_err: true}
+  - {plugin: template, input: "template IN A {\nmatch (\n}", should_err: true}
+  - {plugin: template, input: "template IN A {\nrcode MAYBE\n}", should_err: true}
+  - {plugin: transfer, input: "transfer {\nto *\n}", should_err: false}
+  - {plugin: transfer, input: "transfer {\nfrom 127.0.0.2\n}", should_err: true}
+  - {plugin: whoami, input: whoami, should_err: false}
+  - {plugin: whoami, input: whoami now, should_err: true}
+- source: recorded from CoreDNS-1.8.4
+  recorder: setup
+  kind: rewrite-rule-args
+  cases:
+  - {args: [name, a.test, b.test], should_err: false}
+  - {args: [name, a.test], should_err: true}
+  - {args: [name, suffix, .a.test, .b.test], should_err: false}
+  - {args: [name, prefix, a-, b-], should_err: false}
+  - {args: [name, sideways, a, b], should_err: true}
+  - {args: [name, regex, (.*).a.test, '{1}.b.test'], should_err: false}
+  - {args: [name, regex, (, b], should_err: true}
+  - {args: [name, regex, (.*).a.test, '{1}.{2}.test'], should_err: true}
+  - {args: [continue, type, MX, TXT], should_err: false}
+  - {args: [type, MX, NOPE], should_err: true}
+  - {args: [class, HS, IN], should_err: false}
+  - {args: [class, IN], should_err: true}
+  - {args: [ttl, a.test, '40'], should_err: false}
+  - {args: [ttl, a.test, long], should_err: true}
+  - {args: [edns0, nsid, append], should_err: false}
+  - {args: [edns0, nsid, discard], should_err: true}
+  - {args: [edns0, local, set, '0xfde9', '0x0a0b'], should_err: false}
+  - {args: [edns0, local, set, '0xfde9', 0xzz], should_err: true}
+  - {args: [edns0, local, set, '0xfde9', '{client_ip}'], should_err: false}
+  - {args: [edns0, local, set, '0xfde9', '{weather}'], should_err: true}
+  - {args: [edns0, subnet, set, '20', '48'], should_err: false}
+  - {args: [edns0, subnet, set, '33', '48'], should_err: true}
+  - {args: [edns0, subnet, set, '20', '129'], should_err: true}
+  - {args: [colour, red, blue], should_err: true}
