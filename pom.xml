@@ -66,6 +66,7 @@
     <!-- JVMs that run a module's *IT classes in parallel. Modules whose tests mostly wait raise it. -->
     <portolan.it.forks>1</portolan.it.forks>
     <excludedGroups>slow</excludedGroups>
+    <portolan.seeds.minimum>true</portolan.seeds.minimum>
     <!-- Lets -Dtest=NAME with -am pass through modules that have no such test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -814,6 +815,7 @@
             <systemPropertyVariables>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</logback.configurationFile>
               <portolan.test.log>${portolan.test.log}</portolan.test.log>
+              <portolan.seeds.minimum>${portolan.seeds.minimum}</portolan.seeds.minimum>
             </systemPropertyVariables>
             <properties>
               <configurationParameters>
@@ -1023,10 +1025,11 @@
   <profiles>
     <profile>
       <!-- Adds the checks that are too slow for every build: tests tagged `slow`, Error Prone on test
-           sources, and the format of unchanged files. CI uses it. -->
+           sources, more random seeds, and the format of unchanged files. CI uses it. -->
       <id>full</id>
       <properties>
         <excludedGroups/>
+        <portolan.seeds.minimum>false</portolan.seeds.minimum>
         <portolan.format.files>.</portolan.format.files>
       </properties>
       <build>

@@ -1,5 +1,7 @@
 package dev.portolan.chaos.control;
 
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -34,9 +36,14 @@ class ControlChaosIT {
         library = PreloadLibrary.build(Path.of("src/main/c/powercut.c"), directory);
     }
 
-    @ParameterizedTest
+    @Test
+void losesNoAcknowledgedWriteInPowerCut() throws Exception {
+losesNoAcknowledgedWriteAndStaysLinearizable(FaultKind.POWER_CUT, 1);
+}
+
+@Tag("slow") @ParameterizedTest
     @CsvSource({
-        "POWER_CUT, 1",
+        
         "POWER_CUT_LEADER_LAST, 2",
         "KILL, 3",
         "PAUSE, 4",
@@ -54,7 +61,7 @@ class ControlChaosIT {
         assertThat(result.acknowledgedWrites()).isGreaterThan(150);
     }
 
-    @Test
+    @Tag("slow") @Test
     void detectsDataLossAfterPowerCutWhenSyncsAreIgnored() throws Exception {
         requirePrograms(FaultKind.POWER_CUT);
         RoundResult result =

@@ -1,5 +1,7 @@
 package dev.portolan.chaos.disk;
 
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
  * Tests the preloaded library in isolation: a child process changes files and exits, and the test
  * then cuts the power.
  */
-class FaultyDiskIT {
+@Tag("slow") class FaultyDiskIT {
     private static final PowerCut WORST_CASE =
             PowerCut.losingAll(EntryDurability.SYNCED_WITH_DIRECTORY);
     private static final PowerCut JOURNALED =

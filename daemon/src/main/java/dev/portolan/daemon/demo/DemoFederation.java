@@ -276,10 +276,10 @@ public final class DemoFederation implements AutoCloseable {
     /**
      * Runs the scripted outage, and returns true if every check passed.
      *
-     * @param dnsReactionTimeout the time within which DNS answers must reflect a change
+     * @param reactionTimeout the time within which DNS answers and fencing must reflect a change
      */
-    boolean runStory(Duration dnsReactionTimeout) throws InterruptedException {
-        return new OutageStory(federation, world(), narrator, clock, dnsReactionTimeout).run();
+    boolean runStory(Duration reactionTimeout) throws InterruptedException {
+        return new OutageStory(federation, world(), narrator, clock, reactionTimeout).run();
     }
 
     StoryWorld world() {

@@ -26,7 +26,7 @@ import java.util.concurrent.CountDownLatch;
 
 /** The top-level flow of {@code portolan demo} and its terminal output. */
 public final class DemoRunner {
-    private static final Duration DNS_REACTION_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration REACTION_TIMEOUT = Duration.ofSeconds(5);
 
     private DemoRunner() {}
 
@@ -56,7 +56,7 @@ public final class DemoRunner {
                         new SecureRandom())) {
             printPlacements(demo, narrator);
             if (options.story()) {
-                return demo.runStory(DNS_REACTION_TIMEOUT);
+                return demo.runStory(REACTION_TIMEOUT);
             }
             printSuggestions(demo, narrator);
             readFaultCommands(new FaultConsole(demo.fleet()), narrator);

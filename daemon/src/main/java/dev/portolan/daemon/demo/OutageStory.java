@@ -26,10 +26,10 @@ import java.util.stream.Collectors;
 final class OutageStory {
     private static final String FRONTEND_HOSTNAME = "frontend.boutique.svc.clusterset.local";
     private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(40);
-    private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(15);
+    
     private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration FAILBACK_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration FENCING_TIMEOUT = Duration.ofSeconds(5);
+    
 
     private final DemoFederationClient federation;
     private final StoryWorld world;
@@ -37,20 +37,20 @@ final class OutageStory {
     private final StoryChecks checks;
     private final ConditionPoller poller;
     private final InstantSource clock;
-    private final Duration dnsReactionTimeout;
+    private final Duration reactionTimeout;
 
     /**
      * Creates the story.
      *
-     * @param dnsReactionTimeout the time within which DNS answers must reflect a change
+     * @param reactionTimeout the time within which DNS answers and fencing must reflect a change; failure detection gets three times as long
      */
     OutageStory(
             DemoFederationClient federation,
             StoryWorld world,
             DemoNarrator narrator,
             InstantSource clock,
-            Duration dnsReactionTimeout) {
-        this.dnsReactionTimeout = dnsReactionTimeout;
+            Duration reactionTimeout) {
+        this.reactionTimeout = reactionTimeout;
         this.federation = federation;
         this.world = world;
         this.narrator = narrator;
@@ -98,7 +98,7 @@ final class OutageStory {
                             clock,
                             FRONTEND_HOSTNAME,
                             client.get(),
-                            dnsReactionTimeout)
+                            reactionTimeout)
                     .run();
         }
     }
@@ -133,7 +133,7 @@ final class OutageStory {
         Instant poweredOffAt = clock.instant();
         narrator.printStep("power is off");
         checks.check(
-                poller.until(DETECTION_TIMEOUT, () -> !federation.isReady(lost)),
+                poller.until(reactionTimeout.multipliedBy(3), () -> !federation.isReady(lost)),
                 lost + " is no longer Ready" + elapsedSince(poweredOffAt));
         checks.check(
                 poller.until(FAILOVER_TIMEOUT, () -> !resolvesTo(lost)),
@@ -279,8 +279,7 @@ final class OutageStory {
         world.resume(pausedMember);
         narrator.printStep(pausedMember + " resumes and still acts as the primary");
         checks.check(
-                poller.until(
-                        FENCING_TIMEOUT, () -> world.deniedWrites(pausedMember) > deniedBefore),
+                poller.until(reactionTimeout, () -> world.deniedWrites(pausedMember) > deniedBefore),
                 "its writes are fenced ("
                         + (world.deniedWrites(pausedMember) - deniedBefore)
                         + " rejected so far)");

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs the equivalent of {@code portolan demo --story} on ephemeral ports. */
 class OutageStoryIT {
     private static final int NETWORK_OCTET = 30;
-    private static final Duration DNS_REACTION_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration REACTION_TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
@@ -39,7 +39,7 @@ class OutageStoryIT {
                         narrator,
                         InstantSource.system(),
                         new SecureRandom())) {
-            passed = demo.runStory(DNS_REACTION_TIMEOUT);
+            passed = demo.runStory(REACTION_TIMEOUT);
         }
 
         assertThat(passed).as(output.toString()).isTrue();

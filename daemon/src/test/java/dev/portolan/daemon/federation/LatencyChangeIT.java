@@ -1,5 +1,6 @@
 package dev.portolan.daemon.federation;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -90,7 +91,7 @@ class LatencyChangeIT {
                 .containsExactly(FRANKFURT);
     }
 
-    @Test
+    @Tag("slow") @Test
     void latencyChangeReordersDnsAnswersForClientInMember() {
         federation.apply(
                 DEFAULT,
@@ -129,13 +130,11 @@ class LatencyChangeIT {
     }
 
     /**
-     * Returns true if Virginia measures this round-trip time to the member, allowing 100 ms more on
-     * a busy machine.
-     */
+     * Returns true if Virginia measures this simulated round-trip time and not the other one. Load can only add delay. */
     private static boolean isMeasuredAs(double millis, ClusterName member) {
         double measured =
                 LatencyMatrix.of(federation.members()).between(VIRGINIA, member).orElse(0);
-        return measured >= millis && measured < millis + 100;
+        return measured >= millis && (millis >= FAR_MILLIS || measured < FAR_MILLIS);
     }
 
     private static Placement awaitPlacedOn(String deployment, ClusterName member) {

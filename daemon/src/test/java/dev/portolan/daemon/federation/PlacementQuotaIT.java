@@ -24,7 +24,7 @@ import java.util.Optional;
 /** Tests a PlacementQuota across two member clusters, through kubectl. */
 @Timeout(200)
 class PlacementQuotaIT {
-    private static final int NETWORK_OCTET = 36;
+    private static final int NETWORK_OCTET = 38;
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
     private static final Namespace TEAM = Namespace.of("team");
 
