@@ -1,6 +1,5 @@
 package dev.portolan.scheduler;
 
-import dev.portolan.model.fixture.ConformanceData;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
@@ -11,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.Plan;
@@ -20,7 +20,6 @@ import dev.portolan.scheduler.SchedulerConformance.KnownDifference;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,8 +30,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs the cases of KubeFed's ReplicaSchedulingPreference and KubeAdmiral's planner. Each case must match upstream or a known
- * difference in every mode.
+ * Runs the cases of KubeFed's ReplicaSchedulingPreference and KubeAdmiral's planner. Each case must
+ * match upstream or a known difference in every mode.
  *
  * <p>Equivalent clusters may swap shares: upstream breaks ties by a hash of the name, Portolan by
  * score and name.
@@ -50,8 +49,8 @@ final class ReplicaPreferenceConformanceTest {
                             "{a=10, b=10, c=30}"));
 
     @TestFactory
-    Stream<DynamicTest> matchesKubeFed()  {
-        return cases( "kubefed")
+    Stream<DynamicTest> matchesKubeFed() {
+        return cases("kubefed")
                 .map(testCase ->
                         test(
                                 testCase,
@@ -62,8 +61,8 @@ final class ReplicaPreferenceConformanceTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> matchesKubeAdmiralInEveryMode()  {
-        return cases( "kubeadmiral")
+    Stream<DynamicTest> matchesKubeAdmiralInEveryMode() {
+        return cases("kubeadmiral")
                 .flatMap(testCase -> {
                     List<DynamicTest> modes = new ArrayList<>();
                     if (testCase.has("expectedAllModes")) {
@@ -135,10 +134,14 @@ final class ReplicaPreferenceConformanceTest {
     }
 
     private static Stream<JsonNode> cases(String project) {
-return Stream.concat(ConformanceData.ownCases("replica-preference").stream().filter(testCase -> testCase.path("algorithm").asText().startsWith(project)), ConformanceData.sharedSuite("replica-preference").path(project).valueStream());
-}
+        return Stream.concat(
+                ConformanceData.ownCases("replica-preference").stream()
+                        .filter(testCase ->
+                                testCase.path("algorithm").asText().startsWith(project)),
+                ConformanceData.sharedSuite("replica-preference").path(project).valueStream());
+    }
 
-private static Plan decide(JsonNode testCase, boolean avoidsDisruption, JsonNode capacity) {
+    private static Plan decide(JsonNode testCase, boolean avoidsDisruption, JsonNode capacity) {
         PolicyFixture policy = aPolicy("p").dividing(Division.Weighted);
         if (avoidsDisruption) {
             policy.avoidingDisruption();

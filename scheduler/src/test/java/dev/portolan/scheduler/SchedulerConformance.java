@@ -2,30 +2,18 @@ package dev.portolan.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
-import dev.portolan.model.resource.Json;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 import dev.portolan.scheduler.score.ClusterScorer;
 
-import org.junit.jupiter.api.Assumptions;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Test support for running the cases of other schedulers against
- * this one.
- */
+/** Test support for running the cases of other schedulers against this one. */
 final class SchedulerConformance {
     /**
      * A case in which Portolan deliberately differs.
@@ -63,7 +51,6 @@ final class SchedulerConformance {
     }
 
     private SchedulerConformance() {}
-
 
     /** Returns a scheduler that ranks clusters only by the given scores. */
     static Scheduler rankingBy(Map<String, Double> scores) {

@@ -1,6 +1,5 @@
 package dev.portolan.scheduler;
 
-import dev.portolan.model.fixture.ConformanceData;
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
 import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
@@ -9,6 +8,7 @@ import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.placement.FleetView;
@@ -21,7 +21,6 @@ import dev.portolan.scheduler.fleet.FleetIndex;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -34,7 +33,8 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs Karmada's cases for selecting regions and clusters. Each case must match upstream or a known difference.
+ * Runs Karmada's cases for selecting regions and clusters. Each case must match upstream or a known
+ * difference.
  */
 final class SpreadConformanceTest {
     private static final Map<String, KnownDifference> DIFFERENCES =
@@ -60,7 +60,7 @@ final class SpreadConformanceTest {
                             "member4, member2, member3, member1; groups: 3"));
 
     @TestFactory
-    List<DynamicTest> matchesKarmada()  {
+    List<DynamicTest> matchesKarmada() {
         return ConformanceData.cases("spread").stream()
                 .map(testCase -> {
                     String id = testCase.path("id").asText();

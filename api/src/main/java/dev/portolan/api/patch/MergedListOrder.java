@@ -84,13 +84,22 @@ record MergedListOrder(String key) {
         return PathElement.canonical(key.isEmpty() ? item : item.path(key)).toString();
     }
 
-/** Returns true if {@code order} has all patch items, except directives, in the same sequence. */
-boolean isSubsequence(ArrayNode patchItems, ArrayNode order) {
-List<String> wanted = patchItems.valueStream().filter(item -> !item.has(PatchDirectives.PATCH)).map(this::identity).toList();
-int matched = 0;
-for (JsonNode item : order) {
-if (matched < wanted.size() && wanted.get(matched).equals(identity(item))) { matched++; }
-}
-return matched == wanted.size();
-}
+    /**
+     * Returns true if {@code order} has all patch items, except directives, in the same sequence.
+     */
+    boolean isSubsequence(ArrayNode patchItems, ArrayNode order) {
+        List<String> wanted =
+                patchItems
+                        .valueStream()
+                        .filter(item -> !item.has(PatchDirectives.PATCH))
+                        .map(this::identity)
+                        .toList();
+        int matched = 0;
+        for (JsonNode item : order) {
+            if (matched < wanted.size() && wanted.get(matched).equals(identity(item))) {
+                matched++;
+            }
+        }
+        return matched == wanted.size();
+    }
 }

@@ -130,9 +130,10 @@ public final class StrategicMergePatch {
                             : new MergedList(before, before);
             MergedListOrder listOrder = new MergedListOrder(field.mergeRule().mergeKey());
             if (!order.isEmpty() && !listOrder.isSubsequence(patchItems, order)) {
-throw PatchException.malformed("the order in patch list " + name + " doesn't match " + entry.getKey());
-}
-original.set(name, listOrder.arrange(merged.list(), order, merged.referenceOrder()));
+                throw PatchException.malformed(
+                        "the order in patch list " + name + " doesn't match " + entry.getKey());
+            }
+            original.set(name, listOrder.arrange(merged.list(), order, merged.referenceOrder()));
         }
         return handledKeys;
     }

@@ -1,24 +1,16 @@
 package dev.portolan.api.patch;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
-import dev.portolan.model.resource.Json;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Reads the exclusion lists of the patch conformance tests. */
 final class PatchCaseFiles {
     private PatchCaseFiles() {}
-
 
     /** Reads the names of the cases that are known to fail, one per line. */
     static Set<String> excluded(String resource) {
@@ -34,5 +26,4 @@ final class PatchCaseFiles {
             throw new UncheckedIOException(e);
         }
     }
-
 }

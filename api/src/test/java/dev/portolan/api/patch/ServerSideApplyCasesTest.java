@@ -1,29 +1,29 @@
 package dev.portolan.api.patch;
 
-import org.junit.jupiter.api.Assumptions;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.portolan.model.resource.Document;
-import dev.portolan.api.schema.CrdParser;
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.patch.FieldOwnership.Outcome;
+import dev.portolan.api.schema.CrdParser;
 import dev.portolan.api.schema.Schema;
+import dev.portolan.model.fixture.ConformanceData;
+import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Runs server-side apply cases recorded from kube-apiserver or extracted from the tests of structured-merge-diff. */
+/**
+ * Runs server-side apply cases recorded from kube-apiserver or extracted from the tests of
+ * structured-merge-diff.
+ */
 class ServerSideApplyCasesTest {
     private static final String SUITE = "smd";
     private static final String EXCLUDED = "smd-cases-excluded.txt";
@@ -120,7 +120,10 @@ class ServerSideApplyCasesTest {
     }
 
     private void runOperations(JsonNode file, JsonNode testCase) {
-        Schema schema = testCase.get("definition") instanceof ObjectNode definition ? CrdParser.parse(Document.copyOf(definition)).getFirst().schema() : parserSchema(file, testCase.path("parser").asText());
+        Schema schema =
+                testCase.get("definition") instanceof ObjectNode definition
+                        ? CrdParser.parse(Document.copyOf(definition)).getFirst().schema()
+                        : parserSchema(file, testCase.path("parser").asText());
         JsonNode live = JsonNodeFactory.instance.objectNode();
         FieldOwnership ownership = FieldOwnership.NONE;
         boolean expectsFailure =

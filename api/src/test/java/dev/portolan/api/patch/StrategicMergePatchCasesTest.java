@@ -1,14 +1,11 @@
 package dev.portolan.api.patch;
 
-import org.junit.jupiter.api.Assumptions;
-import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.schema.Schema;
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
@@ -16,6 +13,7 @@ import dev.portolan.api.schema.Schema.Scalar;
 import dev.portolan.api.schema.SchemaField;
 import dev.portolan.api.schema.SchemaField.MergeRule;
 import dev.portolan.api.schema.SchemaField.MergeRule.Strategy;
+import dev.portolan.model.fixture.ConformanceData;
 
 import org.junit.jupiter.api.Test;
 
@@ -36,11 +34,12 @@ class StrategicMergePatchCasesTest {
     @Test
     void appliesPatchesAsKubernetesDoes() {
         Schema mergeItem = schema(ConformanceData.sharedSuite(SUITE).path("schema"), "MergeItem");
-Schema pod = KindRegistry.member().byKind("v1", "Pod").orElseThrow().schema();
+        Schema pod = KindRegistry.member().byKind("v1", "Pod").orElseThrow().schema();
         List<String> failures = new ArrayList<>();
         List<PatchCase> patchCases = parseCases(ConformanceData.cases(SUITE));
         for (PatchCase patchCase : patchCases) {
-            String mismatch = findMismatch(patchCase.original().has("kind") ? pod : mergeItem, patchCase);
+            String mismatch =
+                    findMismatch(patchCase.original().has("kind") ? pod : mergeItem, patchCase);
             if (!mismatch.isEmpty()) {
                 failures.add(patchCase.name() + ": " + mismatch);
             }

@@ -1,9 +1,5 @@
 package dev.portolan.api.schema;
 
-import org.junit.jupiter.api.Assumptions;
-import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.api.schema.CrdParser;
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,6 +10,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 import dev.portolan.api.schema.Schema.ArraySchema;
 import dev.portolan.api.schema.Schema.ObjectSchema;
+import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -38,7 +35,9 @@ class RealManifestsTest {
     @BeforeAll
     static void readManifests() throws IOException {
         Optional<Path> directory = ConformanceData.sharedPath("data/manifests");
-assumeTrue(directory.isPresent(), "shared/data/manifests was not found next to the repository");
+        assumeTrue(
+                directory.isPresent(),
+                "shared/data/manifests was not found next to the repository");
         try (Stream<Path> files = Files.walk(directory.get())) {
             for (Path file :
                     files.filter(path -> path.toString().matches(".*\\.ya?ml")).sorted().toList()) {

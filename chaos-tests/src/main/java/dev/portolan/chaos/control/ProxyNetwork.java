@@ -2,6 +2,8 @@ package dev.portolan.chaos.control;
 
 import static dev.portolan.chaos.control.ChaosCluster.ALL_NODES;
 
+import dev.portolan.model.fixture.LoopbackPorts;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package dev.portolan.chaos.tenants;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.chaos.control.LoopbackPorts;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;

@@ -1,7 +1,5 @@
 package dev.portolan.chaos.control;
 
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,6 +7,7 @@ import dev.portolan.chaos.disk.PreloadLibrary;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -37,13 +36,13 @@ class ControlChaosIT {
     }
 
     @Test
-void losesNoAcknowledgedWriteInPowerCut() throws Exception {
-losesNoAcknowledgedWriteAndStaysLinearizable(FaultKind.POWER_CUT, 1);
-}
+    void losesNoAcknowledgedWriteInPowerCut() throws Exception {
+        losesNoAcknowledgedWriteAndStaysLinearizable(FaultKind.POWER_CUT, 1);
+    }
 
-@Tag("slow") @ParameterizedTest
+    @Tag("slow")
+    @ParameterizedTest
     @CsvSource({
-        
         "POWER_CUT_LEADER_LAST, 2",
         "KILL, 3",
         "PAUSE, 4",
@@ -61,7 +60,8 @@ losesNoAcknowledgedWriteAndStaysLinearizable(FaultKind.POWER_CUT, 1);
         assertThat(result.acknowledgedWrites()).isGreaterThan(150);
     }
 
-    @Tag("slow") @Test
+    @Tag("slow")
+    @Test
     void detectsDataLossAfterPowerCutWhenSyncsAreIgnored() throws Exception {
         requirePrograms(FaultKind.POWER_CUT);
         RoundResult result =

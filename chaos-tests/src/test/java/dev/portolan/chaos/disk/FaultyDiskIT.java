@@ -1,7 +1,5 @@
 package dev.portolan.chaos.disk;
 
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,6 +8,7 @@ import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +30,8 @@ import java.util.stream.Stream;
  * Tests the preloaded library in isolation: a child process changes files and exits, and the test
  * then cuts the power.
  */
-@Tag("slow") class FaultyDiskIT {
+@Tag("slow")
+class FaultyDiskIT {
     private static final PowerCut WORST_CASE =
             PowerCut.losingAll(EntryDurability.SYNCED_WITH_DIRECTORY);
     private static final PowerCut JOURNALED =

@@ -26,10 +26,9 @@ import java.util.stream.Collectors;
 final class OutageStory {
     private static final String FRONTEND_HOSTNAME = "frontend.boutique.svc.clusterset.local";
     private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(40);
-    
+
     private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(40);
     private static final Duration FAILBACK_TIMEOUT = Duration.ofSeconds(60);
-    
 
     private final DemoFederationClient federation;
     private final StoryWorld world;
@@ -42,7 +41,8 @@ final class OutageStory {
     /**
      * Creates the story.
      *
-     * @param reactionTimeout the time within which DNS answers and fencing must reflect a change; failure detection gets three times as long
+     * @param reactionTimeout the time within which DNS answers and fencing must reflect a change;
+     *     failure detection gets three times as long
      */
     OutageStory(
             DemoFederationClient federation,
@@ -279,7 +279,8 @@ final class OutageStory {
         world.resume(pausedMember);
         narrator.printStep(pausedMember + " resumes and still acts as the primary");
         checks.check(
-                poller.until(reactionTimeout, () -> world.deniedWrites(pausedMember) > deniedBefore),
+                poller.until(
+                        reactionTimeout, () -> world.deniedWrites(pausedMember) > deniedBefore),
                 "its writes are fenced ("
                         + (world.deniedWrites(pausedMember) - deniedBefore)
                         + " rejected so far)");

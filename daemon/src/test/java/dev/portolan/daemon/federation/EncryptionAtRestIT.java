@@ -15,6 +15,7 @@ import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Document;
 
 import io.vertx.core.Vertx;
@@ -188,7 +189,7 @@ class EncryptionAtRestIT {
 
     private void startThreeNodesWithoutKeys() throws Exception {
         var _ = CertificateAuthority.loadOrCreate(directory, "portolan", InstantSource.system());
-        List<Integer> ports = RestartWithoutQuorumIT.freePorts(3);
+        List<Integer> ports = LoopbackPorts.allocate(3);
         List<String> peers =
                 ports.stream()
                         .map(port -> "{name: n%1$d, address: '127.0.0.1:%1$d'}".formatted(port))

@@ -1,6 +1,5 @@
 package dev.portolan.daemon.federation;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +14,7 @@ import dev.portolan.simulator.SimulatedFleetSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.xbill.DNS.Record;
@@ -91,7 +91,8 @@ class LatencyChangeIT {
                 .containsExactly(FRANKFURT);
     }
 
-    @Tag("slow") @Test
+    @Tag("slow")
+    @Test
     void latencyChangeReordersDnsAnswersForClientInMember() {
         federation.apply(
                 DEFAULT,
@@ -130,7 +131,9 @@ class LatencyChangeIT {
     }
 
     /**
-     * Returns true if Virginia measures this simulated round-trip time and not the other one. Load can only add delay. */
+     * Returns true if Virginia measures this simulated round-trip time and not the other one. Load
+     * can only add delay.
+     */
     private static boolean isMeasuredAs(double millis, ClusterName member) {
         double measured =
                 LatencyMatrix.of(federation.members()).between(VIRGINIA, member).orElse(0);

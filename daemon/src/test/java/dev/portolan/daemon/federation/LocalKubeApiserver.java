@@ -4,10 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -35,9 +34,9 @@ final class LocalKubeApiserver implements AutoCloseable {
 
     private void start(Path etcd, Path apiServer, List<String> flags)
             throws IOException, GeneralSecurityException {
-        int etcdClientPort = freePort();
-        int etcdPeerPort = freePort();
-        int apiPort = freePort();
+        int etcdClientPort = LoopbackPorts.allocate();
+        int etcdPeerPort = LoopbackPorts.allocate();
+        int apiPort = LoopbackPorts.allocate();
         Path certificates = Files.createDirectories(directory.resolve("certificates"));
         Path key =
                 Files.writeString(directory.resolve("accounts.key"), generateServiceAccountKey());
@@ -119,12 +118,6 @@ final class LocalKubeApiserver implements AutoCloseable {
         return "-----BEGIN PRIVATE KEY-----\n"
                 + Base64.getMimeEncoder().encodeToString(key)
                 + "\n-----END PRIVATE KEY-----\n";
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @Override

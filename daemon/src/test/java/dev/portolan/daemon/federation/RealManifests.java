@@ -1,7 +1,7 @@
 package dev.portolan.daemon.federation;
 
-import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.model.resource.Document;
 
 import java.io.IOException;
@@ -23,8 +23,9 @@ record RealManifests(Path root) {
     private static final String ADD_ON_API_VERSIONS = ".*istio\\.io/.*|kustomize\\..*";
 
     /** Locates the manifests; empty if the directory does not exist. */
-    static Optional<RealManifests> find() { return ConformanceData.sharedPath("data/manifests").map(RealManifests::new); }
-
+    static Optional<RealManifests> find() {
+        return ConformanceData.sharedPath("data/manifests").map(RealManifests::new);
+    }
 
     /**
      * Returns Online Boutique, a shop of eleven services, with its network policies and without its

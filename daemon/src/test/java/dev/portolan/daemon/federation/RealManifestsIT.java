@@ -1,6 +1,5 @@
 package dev.portolan.daemon.federation;
 
-import org.junit.jupiter.api.Assumptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -86,9 +85,7 @@ class RealManifestsIT {
     @BeforeAll
     static void applyEverything() throws Exception {
         Optional<RealManifests> found = RealManifests.find();
-        assumeTrue(
-                found.isPresent(),
-                "shared/data/manifests was not found next to the repository");
+        assumeTrue(found.isPresent(), "shared/data/manifests was not found next to the repository");
         RealManifests manifests = found.orElseThrow();
         APPLIED.put(BOUTIQUE, manifests.onlineBoutique());
         APPLIED.put(GUESTBOOK, manifests.guestbook());

@@ -16,6 +16,7 @@ import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.resolver.RemoteCatalogSource;
 import dev.portolan.dns.catalog.CatalogCacheFile;
+import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.WatchEvent;
@@ -30,8 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -52,7 +51,7 @@ class RestartWithoutQuorumIT {
     @TempDir private Path directory;
     private final ComponentLifecycle lifecycle = new ComponentLifecycle();
     private final Vertx vertx = Vertx.vertx();
-    private final List<Integer> ports = freePorts(3);
+    private final List<Integer> ports = LoopbackPorts.allocate(3);
 
     @AfterEach
     void close() throws Exception {
@@ -213,21 +212,5 @@ class RestartWithoutQuorumIT {
                                         Files.readString(directory.resolve("n0/admin.token"))
                                                 .strip()))
                         .toYaml());
-    }
-
-    static List<Integer> freePorts(int count) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            List<Integer> free = sockets.stream().map(ServerSocket::getLocalPort).toList();
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-            return free;
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
     }
 }

@@ -158,10 +158,10 @@ class SimulatedMembersIT {
         place("{\"cluster\": \"aws-frankfurt\", \"replicas\": 3}");
         await().atMost(AWAIT_TIMEOUT)
                 .until(() -> template().at("status", "readyReplicas").asInt() == 3);
-        
+
         fleet.member(FRANKFURT).pause();
         await().atMost(AWAIT_TIMEOUT).until(() -> !cluster(FRANKFURT).isReady());
-        
+
         await().atMost(AWAIT_TIMEOUT).until(() -> !template().has("status", "readyReplicas"));
         assertThat(events).anyMatch(event -> event.startsWith("aws-frankfurt Unreachable"));
         fleet.member(FRANKFURT).resume();

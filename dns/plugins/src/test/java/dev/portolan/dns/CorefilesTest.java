@@ -1,12 +1,11 @@
 package dev.portolan.dns;
 
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.corefile.CorefileProblem;
+import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.model.net.HostPort;
 
 import org.junit.jupiter.api.Test;

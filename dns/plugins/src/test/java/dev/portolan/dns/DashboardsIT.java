@@ -1,16 +1,15 @@
 package dev.portolan.dns;
 
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.fixture.DnsTestServers;
 import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.dns.fixture.PrometheusScraper;
+import dev.portolan.model.fixture.ConformanceData;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

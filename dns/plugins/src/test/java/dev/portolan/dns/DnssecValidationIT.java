@@ -8,6 +8,7 @@ import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.dns.fixture.ExternalNameServer;
 import dev.portolan.dns.fixture.SignedTestZone;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -127,8 +128,8 @@ class DnssecValidationIT {
     @ValueSource(strings = {"", "strict"})
     void validatingResolverFollowsReferrals(String strict) throws Exception {
         SignedTestZone zone = SignedTestZone.write(directory, "127.0.0.2");
-        int port = ExternalNameServer.freePort();
-        int resolverPort = ExternalNameServer.freePort();
+        int port = LoopbackPorts.allocate();
+        int resolverPort = LoopbackPorts.allocate();
         Files.writeString(
                 directory.resolve("db.root"),
                 """
@@ -221,7 +222,7 @@ class DnssecValidationIT {
      * @param plugins the Corefile directives that serve the zone
      */
     private String verdicts(SignedTestZone zone, String plugins) throws Exception {
-        int port = ExternalNameServer.freePort();
+        int port = LoopbackPorts.allocate();
         Path anchors = Files.writeString(directory.resolve("anchors"), zone.trustAnchor("example"));
         String corefile =
                 """

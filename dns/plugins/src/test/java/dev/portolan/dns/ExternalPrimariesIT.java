@@ -9,6 +9,7 @@ import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.ExternalNameServer;
 import dev.portolan.dns.fixture.VersionedZone;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -39,8 +40,8 @@ class ExternalPrimariesIT {
 
     @BeforeEach
     void start() throws IOException {
-        port = ExternalNameServer.freePort();
-        primaryPort = ExternalNameServer.freePort();
+        port = LoopbackPorts.allocate();
+        primaryPort = LoopbackPorts.allocate();
         writeZone(1);
     }
 

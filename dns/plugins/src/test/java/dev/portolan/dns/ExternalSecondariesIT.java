@@ -10,6 +10,7 @@ import dev.portolan.dns.fixture.DnsTestFederation;
 import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.ExternalNameServer;
 import dev.portolan.dns.fixture.VersionedZone;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -45,8 +46,8 @@ class ExternalSecondariesIT {
 
     @BeforeEach
     void start() throws IOException {
-        port = ExternalNameServer.freePort();
-        secondaryPort = ExternalNameServer.freePort();
+        port = LoopbackPorts.allocate();
+        secondaryPort = LoopbackPorts.allocate();
         writeZone(1);
         federation
                 .member("fra", "10.20.0.0/16", true, "")

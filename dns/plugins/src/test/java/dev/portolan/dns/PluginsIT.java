@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.fixture.DnsTestServers;
 import dev.portolan.dns.fixture.DnsTools;
-import dev.portolan.dns.fixture.ExternalNameServer;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -151,7 +151,7 @@ class PluginsIT {
 
     @Test
     void healthRecordsSelfCheckMetrics() throws Exception {
-        start(".:0", "health 127.0.0.1:" + ExternalNameServer.freePort() + "\nwhoami");
+        start(".:0", "health 127.0.0.1:" + LoopbackPorts.allocate() + "\nwhoami");
 
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> registry.get("coredns_health_request_duration").timer().count() > 0);
@@ -235,7 +235,7 @@ class PluginsIT {
 
     @Test
     void forwardingLoopDisablesServerBlock() throws Exception {
-        int ownPort = ExternalNameServer.freePort();
+        int ownPort = LoopbackPorts.allocate();
         DnsServer server = start(".:" + ownPort, "loop\nforward . 127.0.0.1:" + ownPort);
 
         await().atMost(Duration.ofSeconds(20))

@@ -8,6 +8,7 @@ import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.dns.fixture.ExternalNameServer;
 import dev.portolan.dns.server.UdpSettings;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -96,8 +97,8 @@ class ProtocolExtensionsIT {
 
     @Test
     void digAndKdigSeeExpectedExtensions() throws Exception {
-        int port = ExternalNameServer.freePort();
-        int unusedPort = ExternalNameServer.freePort();
+        int port = LoopbackPorts.allocate();
+        int unusedPort = LoopbackPorts.allocate();
         String many =
                 IntStream.range(0, 100)
                         .mapToObj("many A 10.0.0.%d%n"::formatted)
@@ -162,8 +163,8 @@ class ProtocolExtensionsIT {
     /** If both servers share an address, a client can present one server's cookie to the other. */
     @Test
     void cookiesInteroperateWithBind() throws Exception {
-        int port = ExternalNameServer.freePort();
-        int peerPort = ExternalNameServer.freePort();
+        int port = LoopbackPorts.allocate();
+        int peerPort = LoopbackPorts.allocate();
         Files.writeString(directory.resolve("db"), ZONE);
         try (ExternalNameServer bind =
                         ExternalNameServer.bind(

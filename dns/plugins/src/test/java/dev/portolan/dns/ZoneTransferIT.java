@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestStore;
-import dev.portolan.dns.fixture.ExternalNameServer;
 import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -51,8 +51,8 @@ class ZoneTransferIT {
 
     @BeforeEach
     void start() throws IOException {
-        port = ExternalNameServer.freePort();
-        secondaryPort = ExternalNameServer.freePort();
+        port = LoopbackPorts.allocate();
+        secondaryPort = LoopbackPorts.allocate();
         writeZone(1);
         writeCatalogZone(1, "example.org.");
         primary =
@@ -103,7 +103,7 @@ class ZoneTransferIT {
 
     @Test
     void signsEveryMessageOfTsigTransfer() throws Exception {
-        int signedPort = ExternalNameServer.freePort();
+        int signedPort = LoopbackPorts.allocate();
         try (DnsServer signed =
                 startServer(
                         """

@@ -1,19 +1,14 @@
 package dev.portolan.scheduler.divide;
 
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.model.resource.Json;
+import dev.portolan.model.fixture.ConformanceData;
 
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +27,7 @@ final class DivisionConformanceTest {
 
     @TestFactory
     Stream<DynamicTest> matchesUpstreamCases() {
-return ConformanceData.cases("division").stream()
+        return ConformanceData.cases("division").stream()
                 .filter(testCase -> STRATEGIES.contains(testCase.path("strategy").asText()))
                 .filter(testCase ->
                         !testCase.path("expectError").asBoolean() && !testCase.has("overflow"))
@@ -95,5 +90,4 @@ return ConformanceData.cases("division").stream()
         }
         return weight;
     }
-
 }

@@ -10,6 +10,7 @@ import dev.portolan.model.control.ControlCluster.Refused;
 import dev.portolan.model.control.ControlCluster.Role;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
+import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -23,8 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -219,11 +218,8 @@ class MembershipChangeIT {
     }
 
     private static NodeAddress freeAddress(String name) {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new NodeAddress(new NodeName(name), "127.0.0.1", socket.getLocalPort());
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
+
+        return new NodeAddress(new NodeName(name), "127.0.0.1", LoopbackPorts.allocate());
     }
 
     private static void deleteRecursively(Path path) throws IOException {

@@ -1,6 +1,5 @@
 package dev.portolan.dns.kubernetes;
 
-import dev.portolan.model.fixture.ConformanceData;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,7 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.dns.conformance.ConformanceCases;
+import dev.portolan.model.fixture.ConformanceData;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -45,11 +44,11 @@ public final class ClusterDnsFixture {
 
     /** Loads a conformance fixture and adds the given namespaces. */
     public static ClusterDnsFixture of(String fixture, List<String> namespaces) {
-        JsonNode data =
-                ConformanceData.dnsFixture(fixture);
+        JsonNode data = ConformanceData.dnsFixture(fixture);
         var cluster = new ClusterDnsFixture();
         namespaces.forEach(cluster::namespace);
-data.path("manifests").forEach(manifest -> cluster.objects.add(Document.copyOf((ObjectNode) manifest)));
+        data.path("manifests")
+                .forEach(manifest -> cluster.objects.add(Document.copyOf((ObjectNode) manifest)));
         for (String field : List.of("services", "ServiceList")) {
             forEachWithField(data.path(field), "Name", cluster::addService);
         }

@@ -15,7 +15,6 @@ import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Rcode;
@@ -75,8 +74,7 @@ class ClusterNameLookupConformanceTest {
     }
 
     private static Stream<Case> cases(String kind) {
-        return ConformanceCases.select(
-                        "dns", json -> json.path("kind").asText().equals(kind))
+        return ConformanceCases.select("dns", json -> json.path("kind").asText().equals(kind))
                 .stream()
                 .filter(json -> !EXCLUDED.containsKey(json.path("id").asText()))
                 .map(Case::new);
@@ -179,7 +177,10 @@ class ClusterNameLookupConformanceTest {
         DomainName zone = ServedCluster.longestMatchingZone(SETTINGS.zones(), name).orElseThrow();
         int type = Type.value(testCase.json().path("qtype").asText());
         ClusterIndex index =
-                ClusterDnsFixture.of(testCase.json().path("cluster").asText("kubernetes.services_test"), List.of("testns")).index();
+                ClusterDnsFixture.of(
+                                testCase.json().path("cluster").asText("kubernetes.services_test"),
+                                List.of("testns"))
+                        .index();
         List<InetAddress> localAddresses = new ArrayList<>();
         for (JsonNode ip : testCase.fields().path("localIPs")) {
             localAddresses.add(InetAddress.ofLiteral(ip.path("args").path(0).asText()));
@@ -241,7 +242,10 @@ class ClusterNameLookupConformanceTest {
     void resolvesExternalAddresses(Case testCase) throws UnknownHostException {
         JsonNode fields = testCase.fields();
         var updater = new ClusterIndexUpdater(() -> Instant.EPOCH);
-        ClusterDnsFixture.of(testCase.json().path("cluster").asText("kubernetes.external"), List.of("testns")).publishTo(updater);
+        ClusterDnsFixture.of(
+                        testCase.json().path("cluster").asText("kubernetes.external"),
+                        List.of("testns"))
+                .publishTo(updater);
         updater.onSynced();
         DomainName zone = DomainName.parse("example.com.");
         var responder =

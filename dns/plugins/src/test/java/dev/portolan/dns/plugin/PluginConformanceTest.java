@@ -1,6 +1,5 @@
 package dev.portolan.dns.plugin;
 
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,15 +9,16 @@ import dev.portolan.dns.conformance.CoreDnsTestMessage;
 import dev.portolan.dns.conformance.ExpectedAnswer;
 import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.fixture.PluginUnderTest;
+import dev.portolan.dns.fixture.TestPluginChain;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
+import dev.portolan.model.fixture.ConformanceData;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,9 +30,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import dev.portolan.dns.fixture.TestPluginChain;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
@@ -42,7 +41,16 @@ import java.util.stream.Stream;
 /** Runs CoreDNS's table-driven tests for the plugins that do not depend on other plugins. */
 class PluginConformanceTest {
     private static final Set<String> KINDS =
-            Set.of("acl", "any", "dns64", "local", "loadbalance", "metrics", "served", "truncate", "whoami");
+            Set.of(
+                    "acl",
+                    "any",
+                    "dns64",
+                    "local",
+                    "loadbalance",
+                    "metrics",
+                    "served",
+                    "truncate",
+                    "whoami");
     private static final Map<String, String> EXCLUDED =
             ConformanceCases.exclusions("plugins-excluded.txt");
     private static final AtomicInteger PASSED = new AtomicInteger();
@@ -74,7 +82,7 @@ class PluginConformanceTest {
             case "metrics" -> checkMetrics(testCase.json(), row);
             case "whoami" -> checkWhoami(row);
             case "served" -> checkWholeChain(testCase.json());
-case "query" -> checkHosts(testCase.json());
+            case "query" -> checkHosts(testCase.json());
             default -> throw new AssertionError("unsupported kind of case: " + testCase);
         }
         PASSED.incrementAndGet();
@@ -283,8 +291,7 @@ case "query" -> checkHosts(testCase.json());
     }
 
     private void checkHosts(JsonNode json) throws IOException {
-        JsonNode fixture =
-                ConformanceData.dnsFixture(json.path("fixture").asText());
+        JsonNode fixture = ConformanceData.dnsFixture(json.path("fixture").asText());
         Path file =
                 Files.writeString(directory.resolve("hosts"), fixture.path("hosts_text").asText());
         PluginUnderTest hosts =
@@ -312,18 +319,21 @@ case "query" -> checkHosts(testCase.json());
                 .collect(Collectors.toList());
     }
 
-    /** Serves the case's directives and compares the response with the one recorded from CoreDNS. */
-private void checkWholeChain(JsonNode json) throws Exception {
-JsonNode fixture = ConformanceData.dnsFixture(json.path("fixture").asText());
-Path zone = Files.writeString(directory.resolve("zone"), fixture.path("zone_text").asText());
-String directives = json.path("directives").asText().replace("FIXTURE", zone.toString());
-Query query = query(json.path("qname").asText(), Type.value(json.path("qtype").asText()));
-try (var chain = TestPluginChain.of(". {\n" + directives + "\n}", Optional::empty)) {
-ExpectedAnswer.of(json).check(query, chain.query(query));
-}
-}
+    /**
+     * Serves the case's directives and compares the response with the one recorded from CoreDNS.
+     */
+    private void checkWholeChain(JsonNode json) throws Exception {
+        JsonNode fixture = ConformanceData.dnsFixture(json.path("fixture").asText());
+        Path zone =
+                Files.writeString(directory.resolve("zone"), fixture.path("zone_text").asText());
+        String directives = json.path("directives").asText().replace("FIXTURE", zone.toString());
+        Query query = query(json.path("qname").asText(), Type.value(json.path("qtype").asText()));
+        try (var chain = TestPluginChain.of(". {\n" + directives + "\n}", Optional::empty)) {
+            ExpectedAnswer.of(json).check(query, chain.query(query));
+        }
+    }
 
-record Case(JsonNode json) {
+    record Case(JsonNode json) {
         @Override
         public String toString() {
             return json.path("id").asText()

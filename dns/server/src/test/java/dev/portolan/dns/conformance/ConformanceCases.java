@@ -1,39 +1,35 @@
 package dev.portolan.dns.conformance;
 
-import dev.portolan.model.fixture.ConformanceData;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import dev.portolan.model.fixture.ConformanceData;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Selects DNS conformance cases from {@link ConformanceData}, and reports how many ran. */
 public final class ConformanceCases {
-    
 
     private ConformanceCases() {}
 
-
-
-
     public static List<JsonNode> select(String suite, Predicate<JsonNode> filter) {
-return ConformanceData.cases(suite).stream().filter(filter).toList();
-}
+        return ConformanceData.cases(suite).stream().filter(filter).toList();
+    }
 
-/** Returns a case's scenario: its {@code table} field, or the table in a source such as {@code x_test.go:TABLE#ROW}. */
-public static String table(JsonNode testCase) {
-return testCase.path("table").asText(testCase.path("source").asText().replaceAll(".*:|#.*", ""));
-}
+    /**
+     * Returns a case's scenario: its {@code table} field, or the table in a source such as {@code
+     * x_test.go:TABLE#ROW}.
+     */
+    public static String table(JsonNode testCase) {
+        return testCase.path("table")
+                .asText(testCase.path("source").asText().replaceAll(".*:|#.*", ""));
+    }
 
     /**
      * Returns the reason for each excluded case by ID, read from a resource with {@code ID reason}

@@ -1,16 +1,15 @@
 package dev.portolan.dns.corefile;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.dns.conformance.ConformanceCases;
+import dev.portolan.model.fixture.ConformanceData;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,7 +45,7 @@ class ParserConformanceTest {
     @BeforeAll
     static void writeImportedFiles() throws IOException {
         ObjectNode files = ConformanceData.dnsFixture("imports").deepCopy();
-ConformanceData.dnsFixture("caddy.testdata").forEachEntry(files::set);
+        ConformanceData.dnsFixture("caddy.testdata").forEachEntry(files::set);
         Files.createDirectories(directory.resolve("testdata"));
         for (Map.Entry<String, JsonNode> file : files.properties()) {
             Files.writeString(

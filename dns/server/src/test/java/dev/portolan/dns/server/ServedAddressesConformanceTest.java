@@ -15,7 +15,6 @@ import dev.portolan.dns.wire.DomainName;
 import dev.portolan.model.net.HostPort;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -31,8 +30,7 @@ class ServedAddressesConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     private static Stream<Case> casesOfKind(String kind) {
-        return ConformanceCases.select(
-                        "corefile", node -> node.path("kind").asText().equals(kind))
+        return ConformanceCases.select("corefile", node -> node.path("kind").asText().equals(kind))
                 .stream()
                 .map(Case::new);
     }

@@ -9,7 +9,6 @@ import dev.portolan.dns.corefile.ReverseZones;
 import dev.portolan.dns.plugin.IpLiteral;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,8 +24,7 @@ class NameConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<JsonNode> cases() {
-        return ConformanceCases.select(
-                "dns", node -> KINDS.contains(node.path("kind").asText()))
+        return ConformanceCases.select("dns", node -> KINDS.contains(node.path("kind").asText()))
                 .stream();
     }
 

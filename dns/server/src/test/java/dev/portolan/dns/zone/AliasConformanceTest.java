@@ -1,6 +1,5 @@
 package dev.portolan.dns.zone;
 
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,8 +8,8 @@ import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.ResponseCode;
+import dev.portolan.model.fixture.ConformanceData;
 
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -10,15 +10,13 @@ import dev.portolan.control.store.log.StateMachine;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +37,7 @@ class AtomixCommandLogIT {
     @TempDir Path directory;
 
     private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
-    private final int port = freePort();
+    private final int port = LoopbackPorts.allocate();
 
     @Test
     void restartsFromASnapshotAfterItsJournalWasCompacted() throws Exception {
@@ -88,7 +86,8 @@ class AtomixCommandLogIT {
     void refusesDirectoryCreatedWithDifferentPeers() {
         start(new HashRecordingState()).close();
         NodeAddress self = new NodeAddress(new NodeName("a"), "127.0.0.1", port);
-        NodeAddress other = new NodeAddress(new NodeName("b"), "127.0.0.1", freePort());
+        NodeAddress other =
+                new NodeAddress(new NodeName("b"), "127.0.0.1", LoopbackPorts.allocate());
 
         assertThatThrownBy(() ->
                         AtomixCommandLog.start(
@@ -148,14 +147,6 @@ class AtomixCommandLogIT {
         byte[] command = new byte[1024 * 1024];
         Arrays.fill(command, (byte) number);
         return command;
-    }
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** A state machine that records the hash of each applied command. */

@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.portolan.control.raft.wire.WireFormatException;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -343,11 +344,8 @@ class PeerTransportIT {
     }
 
     private static NodeAddress peer(String name) {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new NodeAddress(id(name), "127.0.0.1", socket.getLocalPort());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+
+        return new NodeAddress(id(name), "127.0.0.1", LoopbackPorts.allocate());
     }
 
     private static final class TrustAllCertificates implements X509TrustManager {

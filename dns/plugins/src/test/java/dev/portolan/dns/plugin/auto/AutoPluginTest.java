@@ -16,7 +16,6 @@ import dev.portolan.dns.wire.ResponseCode;
 import dev.portolan.dns.zone.AnswerRules;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,8 +34,7 @@ class AutoPluginTest {
     @TempDir private Path directory;
 
     static List<JsonNode> cases() {
-        return ConformanceCases.select(
-                "dns", json -> json.path("kind").asText().equals("auto"));
+        return ConformanceCases.select("dns", json -> json.path("kind").asText().equals("auto"));
     }
 
     /**

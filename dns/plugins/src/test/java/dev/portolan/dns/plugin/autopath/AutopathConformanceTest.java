@@ -53,8 +53,7 @@ class AutopathConformanceTest {
     }
 
     private static Stream<Case> cases(java.util.function.Predicate<JsonNode> filter) {
-        return  ConformanceCases.select("dns", filter).stream().map(Case::new)
-                ;
+        return ConformanceCases.select("dns", filter).stream().map(Case::new);
     }
 
     @ParameterizedTest(name = "{0}")

@@ -15,7 +15,6 @@ import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.DClass;
@@ -76,8 +75,7 @@ class CacheConformanceTest {
     }
 
     private static Stream<Case> select(String caseKind) {
-        return ConformanceCases.select(
-                        "dns", node -> node.path("kind").asText().equals(caseKind))
+        return ConformanceCases.select("dns", node -> node.path("kind").asText().equals(caseKind))
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);
@@ -278,7 +276,9 @@ class CacheConformanceTest {
         }
 
         boolean isCached() {
-if (json.has("cached")) { return json.get("cached").asBoolean(); }
+            if (json.has("cached")) {
+                return json.get("cached").asBoolean();
+            }
             Matcher row = Pattern.compile("cacheTestCases#(\\d+)").matcher(source());
             return !row.find() || !UNCACHED_ROWS.containsKey(Integer.parseInt(row.group(1)));
         }

@@ -1,6 +1,5 @@
 package dev.portolan.dns.plugin.dnssec;
 
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,11 +13,10 @@ import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
+import dev.portolan.model.fixture.ConformanceData;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,7 +47,7 @@ import java.util.stream.Stream;
  */
 class SigningConformanceTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    
+
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     @TempDir Path directory;
@@ -59,27 +57,25 @@ class SigningConformanceTest {
     private UnsignedZoneHandler zone;
 
     private void start(String fixtureName) throws Exception {
-JsonNode fixture = ConformanceData.dnsFixture(fixtureName);
-String origin = fixture.path("origin").asText("miek.nl.");
+        JsonNode fixture = ConformanceData.dnsFixture(fixtureName);
+        String origin = fixture.path("origin").asText("miek.nl.");
         key = DnssecKeyFiles.write(directory.resolve("Kzone"), origin, DnssecKeyFiles.KSK_FLAGS);
         plugin =
                 PluginSetupRunner.plugin(
                         new DnssecSetup(),
-                        "dnssec " + origin + " {\nkey file " + directory.resolve("Kzone.key") + "\n}",
+                        "dnssec "
+                                + origin
+                                + " {\nkey file "
+                                + directory.resolve("Kzone.key")
+                                + "\n}",
                         () -> NOW,
                         new ServerContext());
-        zone =
-                new UnsignedZoneHandler(
-                        origin,
-                        fixture
-                                .path("zone_text")
-                                .asText());
+        zone = new UnsignedZoneHandler(origin, fixture.path("zone_text").asText());
     }
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "dns",
-                        node -> node.path("fixture").asText().startsWith("dnssec."))
+                        "dns", node -> node.path("fixture").asText().startsWith("dnssec."))
                 .stream()
                 .map(Case::new);
     }
@@ -88,7 +84,7 @@ String origin = fixture.path("origin").asText("miek.nl.");
     @MethodSource("cases")
     void signsSameRrsetsAsCoreDns(Case testCase) throws Exception {
         JsonNode json = testCase.json();
-start(json.path("fixture").asText());
+        start(json.path("fixture").asText());
 
         Reply reply =
                 resolve(
@@ -107,7 +103,7 @@ start(json.path("fixture").asText());
 
     @Test
     void provesWhetherDelegationIsSecure() throws Exception {
-start("dnssec.harbor");
+        start("dnssec.harbor");
         Reply signed = resolve("island.harbor.test.", "A", true);
         assertThat(formatRecords(signed.authority()))
                 .contains("island.harbor.test. 600 RRSIG DS 13 3 harbor.test.")
@@ -124,7 +120,7 @@ start("dnssec.harbor");
 
     @Test
     void doesNotSignWithoutDoFlag() throws Exception {
-start("dnssec.harbor");
+        start("dnssec.harbor");
         assertThat(resolve("www.harbor.test.", "A", false).allRecords())
                 .extracting(ResourceRecord::type)
                 .doesNotContain(Type.RRSIG);

@@ -9,6 +9,7 @@ import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.DnsTools;
 import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -109,7 +110,7 @@ class DnstapIT {
 
     @Test
     void sendsOnlyConfiguredMessageTypesOverTcp() throws Exception {
-        int port = freePort();
+        int port = LoopbackPorts.allocate();
         Path file = startCollector("-a", "127.0.0.1", "-p", Integer.toString(port));
         await().until(() -> isOpen(port));
 
@@ -198,12 +199,6 @@ class DnstapIT {
             return socket.isConnected();
         } catch (IOException e) {
             return false;
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -9,7 +9,6 @@ import dev.portolan.dns.fixture.TestPluginChain;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,7 +44,11 @@ class ExternalCnameConformanceTest {
     static List<JsonNode> cases() {
         return ConformanceCases.select(
                 "dns",
-                json -> json.path("kind").asText().equals("external-cname") || json.path("source").asText().contains("test/file_upstream_test.go"));
+                json ->
+                        json.path("kind").asText().equals("external-cname")
+                                || json.path("source")
+                                        .asText()
+                                        .contains("test/file_upstream_test.go"));
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package dev.portolan.dns.plugin.file;
 
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,9 +20,9 @@ import dev.portolan.dns.wire.ResponseCode;
 import dev.portolan.dns.zone.AnswerRules;
 import dev.portolan.dns.zone.Zone;
 import dev.portolan.dns.zone.ZoneFile;
+import dev.portolan.model.fixture.ConformanceData;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.DClass;
@@ -197,7 +196,6 @@ class ZoneConformanceTest {
             throw new UncheckedIOException(e);
         }
     }
-
 
     record ZoneFixture(String fixture, String origin, String text) {
         Zone load() {

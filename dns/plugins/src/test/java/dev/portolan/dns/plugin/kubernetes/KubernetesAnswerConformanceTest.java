@@ -16,7 +16,6 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Type;
@@ -45,7 +44,8 @@ class KubernetesAnswerConformanceTest {
                                         || json.path("fixture").asText().equals("k8s_external"))
                 .stream()
                 .filter(json -> !EXCLUDED.containsKey(json.path("id").asText()))
-                .filter(json -> !json.path("kind").asText().equals("kubernetes-transfer")).map(Case::new);
+                .filter(json -> !json.path("kind").asText().equals("kubernetes-transfer"))
+                .map(Case::new);
     }
 
     @ParameterizedTest(name = "{0}")

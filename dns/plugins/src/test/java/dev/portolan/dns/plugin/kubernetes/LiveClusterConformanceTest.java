@@ -1,6 +1,5 @@
 package dev.portolan.dns.plugin.kubernetes;
 
-import dev.portolan.model.fixture.ConformanceData;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -14,9 +13,9 @@ import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
+import dev.portolan.model.fixture.ConformanceData;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Type;
@@ -107,7 +106,7 @@ class LiveClusterConformanceTest {
     private static ClusterDnsFixture ciCluster() {
         var cluster = new ClusterDnsFixture();
         cluster.object("Pod", "test-1/client", "{status:{phase:'Running',podIP:'127.0.0.1'}}");
-        
+
         JsonNode objects =
                 ConformanceData.dnsFixture("ci.dns-test.yaml").path("objects").deepCopy();
         for (JsonNode object : objects) {

@@ -1,9 +1,8 @@
 package dev.portolan.dns.plugin.kubernetes;
 
-import org.junit.jupiter.api.Assumptions;
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.portolan.model.fixture.ConformanceData;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.fixture.DnsTestRequests;
@@ -17,9 +16,10 @@ import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
+import dev.portolan.model.fixture.ConformanceData;
 
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 import java.util.List;
 
@@ -30,21 +30,36 @@ class TransferConformanceTest {
 
     @Test
     void transfersRecordedServiceRecords() {
-JsonNode recorded = ConformanceCases.select("dns", json -> json.path("kind").asText().equals("kubernetes-transfer")).getFirst();
-Reply reply = chain(recorded.path("fixture").asText(), "transfer {\nto *\n}").query(requestOver(DnsTransport.TCP));
+        JsonNode recorded =
+                ConformanceCases.select(
+                                "dns",
+                                json -> json.path("kind").asText().equals("kubernetes-transfer"))
+                        .getFirst();
+        Reply reply =
+                chain(recorded.path("fixture").asText(), "transfer {\nto *\n}")
+                        .query(requestOver(DnsTransport.TCP));
 
-// CoreDNS 1.8.4 omits the zone's NS record and its glue, and its serial is the time of day.
-assertThat(reply.answers()).extracting(TransferConformanceTest::format).filteredOn(line -> line.contains(".svc.")).containsExactlyInAnyOrderElementsOf(recorded.path("answer").valueStream().map(JsonNode::asText).filter(line -> line.contains(".svc.")).toList());
-}
+        // CoreDNS 1.8.4 omits the zone's NS record and its glue, and its serial is the time of day.
+        assertThat(reply.answers())
+                .extracting(TransferConformanceTest::format)
+                .filteredOn(line -> line.contains(".svc."))
+                .containsExactlyInAnyOrderElementsOf(
+                        recorded.path("answer")
+                                .valueStream()
+                                .map(JsonNode::asText)
+                                .filter(line -> line.contains(".svc."))
+                                .toList());
+    }
 
-@Test
-void transfersSameRecordsAsCoreDns() {
-Assumptions.assumeTrue(ConformanceData.dnsFixture("kubernetes.axfr").isObject(), "needs the shared cases");
-Reply reply = chain("kubernetes.serve", "transfer {\nto *\n}").query(requestOver(DnsTransport.TCP));
+    @Test
+    void transfersSameRecordsAsCoreDns() {
+        Assumptions.assumeTrue(
+                ConformanceData.dnsFixture("kubernetes.axfr").isObject(), "needs the shared cases");
+        Reply reply =
+                chain("kubernetes.serve", "transfer {\nto *\n}")
+                        .query(requestOver(DnsTransport.TCP));
 
-        String zone =
-                ConformanceData.dnsFixture("kubernetes.axfr").path("zone_text")
-                        .asText();
+        String zone = ConformanceData.dnsFixture("kubernetes.axfr").path("zone_text").asText();
         assertThat(reply.answers())
                 .extracting(TransferConformanceTest::format)
                 .containsExactlyInAnyOrderElementsOf(
@@ -60,7 +75,10 @@ Reply reply = chain("kubernetes.serve", "transfer {\nto *\n}").query(requestOver
     void refusesAxfrWithoutTransferPluginOrOverUdp() {
         assertThat(chain("kubernetes.harbor", "").query(requestOver(DnsTransport.TCP)).code())
                 .isEqualTo(ResponseCode.REFUSED);
-        assertThat(chain("kubernetes.harbor", "transfer {\nto *\n}").query(requestOver(DnsTransport.UDP)).code())
+        assertThat(
+                        chain("kubernetes.harbor", "transfer {\nto *\n}")
+                                .query(requestOver(DnsTransport.UDP))
+                                .code())
                 .isEqualTo(ResponseCode.REFUSED);
     }
 

@@ -8,7 +8,6 @@ import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.plugin.log.QueryLogFormat.Part;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -1,6 +1,5 @@
 package dev.portolan.dns.plugin.portolan;
 
-import dev.portolan.model.fixture.ConformanceData;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.discovery.catalog.ServiceCatalog;
@@ -11,9 +10,9 @@ import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.zone.AnswerRules;
+import dev.portolan.model.fixture.ConformanceData;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Type;
@@ -35,9 +34,7 @@ class ClusterSetConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
     static Stream<Case> cases() {
-        return ConformanceCases.select(
-                        "dns", ClusterSetConformanceTest::isClusterSetCase)
-                .stream()
+        return ConformanceCases.select("dns", ClusterSetConformanceTest::isClusterSetCase).stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);
     }
@@ -81,7 +78,9 @@ class ClusterSetConformanceTest {
     private static boolean isClusterSetCase(JsonNode json) {
         return json.path("mode").asText().equals("multicluster")
                 || json.path("fixture").asText().equals("multicluster")
-                || (json.path("fixture").asText().equals("kubernetes.serve") && json.path("mode").asText().equals("default") && appliesToClusterSet(json))
+                || (json.path("fixture").asText().equals("kubernetes.serve")
+                        && json.path("mode").asText().equals("default")
+                        && appliesToClusterSet(json))
                 || (json.path("kind").asText().equals("spec")
                         && json.path("source").asText().contains("KEP-1645"));
     }
@@ -112,8 +111,7 @@ class ClusterSetConformanceTest {
             return SpecificationCatalog.forCase(json.path("source").asText());
         }
         String fixture = json.path("fixture").asText();
-        return FixtureCatalog.of(
-                ConformanceData.dnsFixture(fixture));
+        return FixtureCatalog.of(ConformanceData.dnsFixture(fixture));
     }
 
     record Case(JsonNode json) {

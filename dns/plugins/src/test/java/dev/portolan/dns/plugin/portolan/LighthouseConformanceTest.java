@@ -26,7 +26,6 @@ import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.Rcode;
@@ -54,8 +53,7 @@ class LighthouseConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "dns",
-                        node -> node.path("kind").asText().equals("query-lighthouse"))
+                        "dns", node -> node.path("kind").asText().equals("query-lighthouse"))
                 .stream()
                 .filter(node -> !EXCLUDED.containsKey(node.path("id").asText()))
                 .map(Case::new);

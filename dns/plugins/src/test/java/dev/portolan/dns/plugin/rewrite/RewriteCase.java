@@ -1,10 +1,10 @@
 package dev.portolan.dns.plugin.rewrite;
 
-import dev.portolan.dns.conformance.ConformanceCases;
 import static dev.portolan.dns.fixture.CorefilePlugins.quoted;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.dns.conformance.ConformanceCases;
 import dev.portolan.dns.conformance.ExpectedAnswer;
 import dev.portolan.dns.plugin.DnsTransport;
 import dev.portolan.dns.plugin.QueryMetadata;

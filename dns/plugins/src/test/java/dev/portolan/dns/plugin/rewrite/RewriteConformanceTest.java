@@ -20,7 +20,6 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -91,8 +90,7 @@ class RewriteConformanceTest {
             """;
 
     static Stream<RewriteCase> cases() {
-        return ConformanceCases.select(
-                        "dns", node -> node.path("kind").asText().equals("rewrite"))
+        return ConformanceCases.select("dns", node -> node.path("kind").asText().equals("rewrite"))
                 .stream()
                 .map(RewriteCase::new);
     }

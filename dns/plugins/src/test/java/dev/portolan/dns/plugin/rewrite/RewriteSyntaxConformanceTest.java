@@ -11,7 +11,6 @@ import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileProblem;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,8 +24,7 @@ class RewriteSyntaxConformanceTest {
 
     static Stream<Case> cases() {
         return ConformanceCases.select(
-                        "corefile",
-                        node -> node.path("kind").asText().equals("rewrite-rule-args"))
+                        "corefile", node -> node.path("kind").asText().equals("rewrite-rule-args"))
                 .stream()
                 .map(Case::new);
     }

@@ -11,6 +11,7 @@ import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.ExternalNameServer;
 import dev.portolan.dns.fixture.SignedTestZone;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -70,8 +71,8 @@ class StrictIT {
     @EnumSource
     void answersLikeKnot(SignedTestZone.DenialMethod denial) throws Exception {
         Path file = SignedTestZone.write(directory, "127.0.0.1").sign(denial);
-        int port = ExternalNameServer.freePort();
-        int knotPort = ExternalNameServer.freePort();
+        int port = LoopbackPorts.allocate();
+        int knotPort = LoopbackPorts.allocate();
         try (ExternalNameServer knot =
                         ExternalNameServer.knot(
                                 directory,

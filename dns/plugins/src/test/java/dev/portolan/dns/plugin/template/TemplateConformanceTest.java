@@ -20,7 +20,6 @@ import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,8 +41,7 @@ class TemplateConformanceTest {
     private static final int FALLTHROUGH_RCODE = 3841;
 
     static Stream<Case> cases() {
-        return ConformanceCases.select(
-                        "dns", node -> node.path("kind").asText().equals("template"))
+        return ConformanceCases.select("dns", node -> node.path("kind").asText().equals("template"))
                 .stream()
                 .map(Case::new);
     }

@@ -12,7 +12,6 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ReplyEncoder;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.xbill.DNS.DClass;
