@@ -49,6 +49,9 @@ class RepositoryTest {
             Pattern.compile(
                     "(.*/)?(mvnw(\\.cmd)?|gradlew(\\.bat)?|\\.mvn/wrapper/.*|gradle/wrapper/.*)");
 
+    private static final Pattern JAVADOC_WITHOUT_SUBJECT =
+            Pattern.compile("/\\*\\*[\\s*]+(Who|What|Where|Which|How|Those|That|It)\\b.*");
+
     private static final Pattern TEST_NAME = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
 
     @Test
@@ -94,6 +97,21 @@ class RepositoryTest {
         assertThat(undocumented)
                 .as("packages without a @NullMarked package-info with Javadoc")
                 .isEmpty();
+    }
+
+    @Test
+    void everyJavadocCommentNamesItsSubject() throws Exception {
+        var violations = new ArrayList<String>();
+        for (String name : trackedFiles()) {
+            Path file = ROOT.resolve(name);
+            if (name.endsWith(".java") && Files.exists(file)) {
+                JAVADOC_WITHOUT_SUBJECT
+                        .matcher(Files.readString(file))
+                        .results()
+                        .forEach(comment -> violations.add(name + ": " + comment.group()));
+            }
+        }
+        assertThat(violations).isEmpty();
     }
 
     @Test

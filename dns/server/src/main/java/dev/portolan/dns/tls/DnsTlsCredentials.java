@@ -58,10 +58,10 @@ public record DnsTlsCredentials(
     private static X509ExtendedTrustManager loadTrustManager(
             Optional<Path> caFile, boolean verifiesClients) throws IOException {
         if (caFile.isEmpty() && !verifiesClients) {
-            return new AnyClientTrustManager();
+            return new TrustAnyClient();
         }
         X509ExtendedTrustManager verifying = PemFiles.loadTrustManager(caFile);
-        return verifiesClients ? verifying : new AnyClientTrustManager();
+        return verifiesClients ? verifying : new TrustAnyClient();
     }
 
     /** Makes BoringSSL parse the key once instead of for every connection. */

@@ -10,7 +10,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * A trust manager that accepts every client certificate, for the {@code client_auth} modes that do
  * not verify. Throws if it is used to check a server.
  */
-final class AnyClientTrustManager extends X509ExtendedTrustManager {
+final class TrustAnyClient extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) {}
 
