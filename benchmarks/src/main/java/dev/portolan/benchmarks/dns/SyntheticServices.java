@@ -31,7 +31,7 @@ final class SyntheticServices {
 
     private static final Namespace NAMESPACE = new Namespace("bench");
     private static final int MEMBERS = 3;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private SyntheticServices() {}
 
