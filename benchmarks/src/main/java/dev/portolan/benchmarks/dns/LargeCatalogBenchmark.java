@@ -40,7 +40,7 @@ final class LargeCatalogBenchmark {
     private LargeCatalogBenchmark() {}
 
     static List<ResultRow> measure(Path directory, boolean quick) throws IOException {
-        int count = quick ? 50_000 : 1_000_000;
+        int count = quick ? 150_000 : 1_000_000;
         Path file = directory.resolve("names");
         try (CatalogCacheFile catalogFile = CatalogCacheFile.open(file)) {
             catalogFile.scheduleWrite(buildCatalog(count));

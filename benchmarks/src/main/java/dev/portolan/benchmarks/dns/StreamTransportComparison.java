@@ -17,8 +17,8 @@ final class StreamTransportComparison {
 
     private static final int PIPELINED_QUERIES = 800;
 
-/** dnsperf can spend half a second of a round on its handshakes, so TLS rounds are longer. */
-private static final int TLS_ROUND_FACTOR = 5;
+    /** dnsperf can spend half a second of a round on its handshakes, so TLS rounds are longer. */
+    private static final int TLS_ROUND_FACTOR = 5;
 
     private StreamTransportComparison() {}
 
@@ -38,8 +38,13 @@ private static final int TLS_ROUND_FACTOR = 5;
                 compare(timing, tcp, portolan, servers.knot())
                         .throughputRow(
                                 "TCP, pipelined, as a multiple of ", portolan, servers.knot(), 4));
-        var tlsTiming = new RoundTiming(timing.warmUp().multipliedBy(2), timing.roundDuration().multipliedBy(TLS_ROUND_FACTOR), timing.rounds());
-rows.accept(compare(tlsTiming, tls, portolan, servers.nsd())
+        var tlsTiming =
+                new RoundTiming(
+                        timing.warmUp().multipliedBy(2),
+                        timing.roundDuration().multipliedBy(TLS_ROUND_FACTOR),
+                        timing.rounds());
+        rows.accept(
+                compare(tlsTiming, tls, portolan, servers.nsd())
                         .throughputRow(
                                 "TLS, pipelined, as a multiple of ", portolan, servers.nsd(), 3));
         rows.accept(
