@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.trace;
 
+import java.nio.charset.StandardCharsets;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -25,13 +27,13 @@ record DatadogFormat(String serviceName, double analyticsRate) implements SpanFo
     private static final int HEX_DIGITS_PER_ID = 16;
 
     @Override
-    public JsonNode encode(Collection<SpanData> spans) {
+    public byte[] encode(Collection<SpanData> spans) {
         ArrayNode payload = JsonNodeFactory.instance.arrayNode();
         Map<String, ArrayNode> traces = new LinkedHashMap<>();
         for (SpanData span : spans) {
             traces.computeIfAbsent(span.getTraceId(), id -> payload.addArray()).add(encode(span));
         }
-        return payload;
+        return payload.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     private ObjectNode encode(SpanData span) {

@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Exports spans as JSON over HTTP. A failed batch is dropped, and only the first of consecutive
+ * Exports spans as JSON over HTTP, for the collectors that OpenTelemetry has no exporter for: Datadog and, since version 1.65, Zipkin. A failed batch is dropped, and only the first of consecutive
  * failures is logged.
  */
 final class JsonSpanExporter implements SpanExporter {
@@ -45,8 +45,7 @@ final class JsonSpanExporter implements SpanExporter {
                         .header("content-type", "application/json")
                         .method(
                                 method,
-                                HttpRequest.BodyPublishers.ofString(
-                                        format.encode(spans).toString()))
+                                HttpRequest.BodyPublishers.ofByteArray(format.encode(spans)))
                         .build();
         try {
             int status = client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();

@@ -9,5 +9,5 @@ import java.util.Collection;
 /** The JSON encoding of spans for one kind of trace collector. */
 @FunctionalInterface
 interface SpanFormat {
-    JsonNode encode(Collection<SpanData> spans);
+    byte[] encode(Collection<SpanData> spans);
 }

@@ -1,5 +1,16 @@
 package dev.portolan.dns.plugin.trace;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import io.vertx.core.http.HttpHeaders;
+
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.context.propagation.TextMapGetter;
+import io.opentelemetry.context.propagation.TextMapPropagator;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.extension.trace.propagation.B3Propagator;
+
 import dev.portolan.dns.plugin.Request;
 
 import io.opentelemetry.api.trace.SpanContext;
@@ -17,52 +28,25 @@ import java.util.regex.Pattern;
  * @see <a href="https://www.w3.org/TR/trace-context/">Trace Context</a>
  * @see <a href="https://github.com/openzipkin/b3-propagation">B3</a>
  */
-final class TraceHeaderParser {
-    private static final Pattern TRACE_PARENT =
-            Pattern.compile("[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-[0-9a-f]([0-9a-f])(-.*)?");
-    private static final Pattern TRACE_ID = Pattern.compile("[0-9a-f]{16}([0-9a-f]{16})?");
-    private static final Pattern SPAN_ID = Pattern.compile("[0-9a-f]{16}");
+final class TraceHeaderParser implements TextMapGetter<Request.HttpHeaders> {
+/** The last propagator that finds valid headers wins. */
+private static final TextMapPropagator PROPAGATORS = TextMapPropagator.composite(B3Propagator.injectingMultiHeaders(), W3CTraceContextPropagator.getInstance());
 
-    private TraceHeaderParser() {}
+private TraceHeaderParser() {}
 
-    /** Returns the span context, or empty if the headers are missing or malformed. */
-    static Optional<SpanContext> parse(Request.HttpHeaders headers) {
-        Optional<SpanContext> span =
-                headers.first("traceparent").flatMap(TraceHeaderParser::parseTraceParent);
-        return (span.isPresent() ? span : parseB3(headers)).filter(SpanContext::isValid);
-    }
+/** Returns the span context, or empty if the headers are missing or malformed. */
+static Optional<SpanContext> parse(Request.HttpHeaders headers) {
+Context context = PROPAGATORS.extract(Context.root(), headers, new TraceHeaderParser());
+return Optional.of(Span.fromContext(context).getSpanContext()).filter(SpanContext::isValid);
+}
 
-    private static Optional<SpanContext> parseTraceParent(String header) {
-        Matcher matcher = TRACE_PARENT.matcher(header);
-        return matcher.matches()
-                ? Optional.of(
-                        remoteContext(
-                                matcher.group(1),
-                                matcher.group(2),
-                                (Character.digit(matcher.group(3).charAt(0), 16) & 1) != 0))
-                : Optional.empty();
-    }
+@Override public Iterable<String> keys(Request.HttpHeaders headers) { return PROPAGATORS.fields(); }
 
-    private static Optional<SpanContext> parseB3(Request.HttpHeaders headers) {
-        Optional<String> traceId =
-                headers.first("x-b3-traceid").filter(id -> TRACE_ID.matcher(id).matches());
-        Optional<String> spanId =
-                headers.first("x-b3-spanid").filter(id -> SPAN_ID.matcher(id).matches());
-        boolean sampled = !headers.first("x-b3-sampled").orElse("1").equals("0");
-        return traceId.isEmpty() || spanId.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        remoteContext(
-                                "0".repeat(32 - traceId.get().length()) + traceId.get(),
-                                spanId.get(),
-                                sampled));
-    }
-
-    private static SpanContext remoteContext(String traceId, String spanId, boolean sampled) {
-        return SpanContext.createFromRemoteParent(
-                traceId,
-                spanId,
-                sampled ? TraceFlags.getSampled() : TraceFlags.getDefault(),
-                TraceState.getDefault());
-    }
+@Override public @Nullable String get(Request.@Nullable HttpHeaders headers, String key) {
+String name = key.toLowerCase(Locale.ROOT);
+// A B3 client that omits this header leaves the decision to the server, which has
+// already chosen to trace the query.
+String fallback = name.equals("x-b3-sampled") ? "1" : null;
+return headers == null ? null : headers.first(name).orElse(fallback);
+}
 }

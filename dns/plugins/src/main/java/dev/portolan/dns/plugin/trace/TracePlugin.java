@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.trace;
 
+import java.util.function.Supplier;
+
 import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
@@ -97,16 +99,13 @@ final class TracePlugin implements Plugin {
         };
     }
 
-    @FunctionalInterface
-    private interface ReplySupplier {
-        Reply get();
-    }
+    
 
     /**
      * Produces a response within a span. On {@link WouldBlockSignal} the query is retried on
      * another thread, so the span is left unfinished and is never exported.
      */
-    private static Reply runInSpan(Span span, ReplySupplier supplier) {
+    private static Reply runInSpan(Span span, Supplier<Reply> supplier) {
         try (Scope _ = span.makeCurrent()) {
             Reply reply = supplier.get();
             if (!reply.error().isEmpty()) {

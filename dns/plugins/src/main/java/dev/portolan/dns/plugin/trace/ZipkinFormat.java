@@ -1,5 +1,9 @@
 package dev.portolan.dns.plugin.trace;
 
+import zipkin2.Span;
+import zipkin2.Endpoint;
+import zipkin2.codec.SpanBytesEncoder;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,43 +17,27 @@ import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Encodes spans in Zipkin's JSON format.
+ * Converts spans to Zipkin's model, and encodes them with Zipkin's JSON codec.
  *
  * @see <a href="https://zipkin.io/zipkin-api/">Zipkin API, version 2</a>
  */
 record ZipkinFormat(String serviceName) implements SpanFormat {
     @Override
-    public JsonNode encode(Collection<SpanData> spans) {
-        var payload = JsonNodeFactory.instance.arrayNode();
-        spans.forEach(span -> payload.add(encode(span)));
-        return payload;
-    }
+    public byte[] encode(Collection<SpanData> spans) {
+return SpanBytesEncoder.JSON_V2.encodeList(spans.stream().map(this::convert).toList());
+}
 
-    private ObjectNode encode(SpanData span) {
-        ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.put("traceId", span.getTraceId()).put("id", span.getSpanId());
-        SpanContext parent = span.getParentSpanContext();
-        boolean isShared = parent.getSpanId().equals(span.getSpanId());
-        if (isShared) {
-            node.put("shared", true);
-        } else if (parent.isValid()) {
-            node.put("parentId", parent.getSpanId());
-        }
-        if (span.getKind() == SpanKind.SERVER) {
-            node.put("kind", "SERVER");
-        }
-        long startMicros = TimeUnit.NANOSECONDS.toMicros(span.getStartEpochNanos());
-        long endMicros = TimeUnit.NANOSECONDS.toMicros(span.getEndEpochNanos());
-        // Zipkin treats a duration of zero as unknown.
-        node.put("name", span.getName())
-                .put("timestamp", startMicros)
-                .put("duration", Math.max(1, endMicros - startMicros));
-        node.putObject("localEndpoint").put("serviceName", serviceName);
-        ObjectNode tags = node.putObject("tags");
-        span.getAttributes().forEach((key, value) -> tags.put(key.getKey(), value.toString()));
-        if (span.getStatus().getStatusCode() == StatusCode.ERROR) {
-            tags.put("error", span.getStatus().getDescription());
-        }
-        return node;
-    }
+private Span convert(SpanData span) {
+long startMicros = TimeUnit.NANOSECONDS.toMicros(span.getStartEpochNanos());
+long endMicros = TimeUnit.NANOSECONDS.toMicros(span.getEndEpochNanos());
+Span.Builder result = Span.newBuilder().traceId(span.getTraceId()).id(span.getSpanId()).name(span.getName()).timestamp(startMicros)
+.duration(Math.max(1, endMicros - startMicros)) // zero means unknown
+.localEndpoint(Endpoint.newBuilder().serviceName(serviceName).build());
+SpanContext parent = span.getParentSpanContext();
+if (parent.getSpanId().equals(span.getSpanId())) { result.shared(true); } else if (parent.isValid()) { result.parentId(parent.getSpanId()); }
+if (span.getKind() == SpanKind.SERVER) { result.kind(Span.Kind.SERVER); }
+span.getAttributes().forEach((key, value) -> result.putTag(key.getKey(), value.toString()));
+if (span.getStatus().getStatusCode() == StatusCode.ERROR) { result.putTag("error", span.getStatus().getDescription()); }
+return result.build();
+}
 }
