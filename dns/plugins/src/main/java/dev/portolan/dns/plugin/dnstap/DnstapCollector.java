@@ -1,5 +1,11 @@
 package dev.portolan.dns.plugin.dnstap;
 
+import java.security.GeneralSecurityException;
+import javax.net.ssl.SSLContext;
+
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import javax.net.ssl.SSLSocketFactory;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -90,7 +96,7 @@ sealed interface DnstapCollector {
                 plain.setSoTimeout((int) timeout.toMillis());
                 var socket =
                         (SSLSocket)
-                                CollectorTls.socketFactory(verifyCertificate)
+                                socketFactory()
                                         .createSocket(plain, tcp.host(), tcp.port(), true);
                 if (verifyCertificate) {
                     SSLParameters parameters = socket.getSSLParameters();
@@ -108,9 +114,14 @@ sealed interface DnstapCollector {
             }
         }
 
-        @Override
-        public String toString() {
-            return tcp.toString().replace("tcp:", "tls:");
+        private SSLSocketFactory socketFactory() throws IOException {
+try { SSLContext context = SSLContext.getInstance("TLS");
+context.init(null, verifyCertificate ? null : InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+return context.getSocketFactory();
+} catch (GeneralSecurityException e) { throw new IOException("cannot set up TLS for " + this, e); }
+}
+
+@Override public String toString() { return tcp.toString().replace("tcp:", "tls:");
         }
     }
 }

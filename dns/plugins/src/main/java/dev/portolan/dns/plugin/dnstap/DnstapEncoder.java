@@ -1,5 +1,14 @@
 package dev.portolan.dns.plugin.dnstap;
 
+import dev.portolan.dns.plugin.Request;
+
+import dev.portolan.dns.plugin.dnstap.proto.Dnstap;
+import dev.portolan.dns.plugin.dnstap.proto.SocketFamily;
+import dev.portolan.dns.plugin.dnstap.proto.SocketProtocol;
+import com.google.protobuf.ByteString;
+
+import dev.portolan.dns.plugin.dnstap.proto.Message;
+
 import com.google.protobuf.CodedOutputStream;
 
 import dev.portolan.dns.plugin.DnsTransport;
@@ -21,36 +30,6 @@ import java.util.Arrays;
  * @see <a href="https://github.com/dnstap/dnstap.pb/blob/master/dnstap.proto">dnstap.proto</a>
  */
 final class DnstapEncoder {
-    /** Field numbers of the protobuf type {@code Dnstap}. */
-    private static final int IDENTITY = 1;
-
-    private static final int VERSION = 2;
-    private static final int EXTRA = 3;
-    private static final int MESSAGE = 14;
-    private static final int TYPE = 15;
-    private static final int TYPE_MESSAGE = 1;
-
-    /** Field numbers of the protobuf type {@code Message}. */
-    private static final int MESSAGE_TYPE = 1;
-
-    private static final int SOCKET_FAMILY = 2;
-    private static final int SOCKET_PROTOCOL = 3;
-    private static final int QUERY_ADDRESS = 4;
-    private static final int RESPONSE_ADDRESS = 5;
-    private static final int QUERY_PORT = 6;
-    private static final int RESPONSE_PORT = 7;
-    private static final int QUERY_SECONDS = 8;
-    private static final int QUERY_NANOS = 9;
-    private static final int QUERY_MESSAGE = 10;
-    private static final int RESPONSE_SECONDS = 12;
-    private static final int RESPONSE_NANOS = 13;
-    private static final int RESPONSE_MESSAGE = 14;
-
-    private static final int UDP = 1;
-    private static final int TCP = 2;
-    private static final int DNS_OVER_TLS = 3;
-    private static final int DNS_OVER_HTTPS = 4;
-
     private final DnstapSettings settings;
     private final ReplyEncoder responseEncoder = new ReplyEncoder();
 
@@ -66,13 +45,15 @@ final class DnstapEncoder {
 
     void encode(DnstapEvent event, Output output) throws IOException {
         boolean isClient = event instanceof DnstapEvent.ClientExchange;
-        DnstapMessageType queryType =
-                isClient ? DnstapMessageType.CLIENT_QUERY : DnstapMessageType.FORWARDER_QUERY;
+        Message.Type queryType =
+                isClient ? Message.Type.CLIENT_QUERY : Message.Type.FORWARDER_QUERY;
         if (settings.types().contains(queryType)) {
-            output.write(encodeEnvelope(event, encodeMessage(event, queryType, new byte[0])));
+            Message.Builder message = newMessage(event, queryType);
+if (settings.full()) { message.setQueryMessage(ByteString.copyFrom(DnstapQueryEncoder.encode(event.query()))); }
+output.write(envelope(event, message));
         }
-        DnstapMessageType responseType =
-                isClient ? DnstapMessageType.CLIENT_RESPONSE : DnstapMessageType.FORWARDER_RESPONSE;
+        Message.Type responseType =
+                isClient ? Message.Type.CLIENT_RESPONSE : Message.Type.FORWARDER_RESPONSE;
         if (event.reply().isPresent() && settings.types().contains(responseType)) {
             encodeResponse(event, event.reply().get(), responseType, output);
         }
@@ -83,17 +64,18 @@ final class DnstapEncoder {
      * DNS message.
      */
     private void encodeResponse(
-            DnstapEvent event, Reply reply, DnstapMessageType type, Output output)
+            DnstapEvent event, Reply reply, Message.Type type, Output output)
             throws IOException {
         Query query = event.query();
+Message.Builder message = newMessage(event, type).setResponseTimeSec(event.end().getEpochSecond()).setResponseTimeNsec(event.end().getNano());
         if (!settings.full()) {
-            output.write(encodeEnvelope(event, encodeMessage(event, type, new byte[0])));
+            output.write(envelope(event, message));
             return;
         }
         boolean isTransfer = query.type() == RecordType.AXFR || query.type() == RecordType.IXFR;
         if (!isTransfer || reply.answers().isEmpty()) {
             int length = responseEncoder.encode(query, reply, maxResponseBytes(event));
-            output.write(encodeEnvelope(event, encodeMessage(event, type, copyEncoded(length))));
+            output.write(envelope(event, message.setResponseMessage(copyEncoded(length))));
             return;
         }
         Reply part = reply;
@@ -104,7 +86,7 @@ final class DnstapEncoder {
                 return;
             }
             sentRecords += responseEncoder.answerCount();
-            output.write(encodeEnvelope(event, encodeMessage(event, type, copyEncoded(length))));
+            output.write(envelope(event, message.setResponseMessage(copyEncoded(length))));
             if (part.signer().isPresent()) {
                 part =
                         part.with(
@@ -115,8 +97,7 @@ final class DnstapEncoder {
         }
     }
 
-    private byte[] copyEncoded(int length) {
-        return Arrays.copyOf(responseEncoder.buffer(), length);
+    private ByteString copyEncoded(int length) { return ByteString.copyFrom(responseEncoder.buffer(), 0, length);
     }
 
     private static int maxResponseBytes(DnstapEvent event) {
@@ -126,101 +107,37 @@ final class DnstapEncoder {
         return overUdp ? event.query().udpLimit() : ReplyEncoder.MAX_MESSAGE_BYTES;
     }
 
-    private byte[] encodeEnvelope(DnstapEvent event, byte[] message) throws IOException {
-        var bytes = new ByteArrayOutputStream(message.length + 64);
-        var output = CodedOutputStream.newInstance(bytes);
-        if (!settings.identity().isEmpty()) {
-            output.writeString(IDENTITY, settings.identity());
-        }
-        if (!settings.version().isEmpty()) {
-            output.writeString(VERSION, settings.version());
-        }
-        if (!event.extra().isEmpty()) {
-            output.writeString(EXTRA, event.extra());
-        }
-        output.writeByteArray(MESSAGE, message);
-        output.writeEnum(TYPE, TYPE_MESSAGE);
-        output.flush();
-        return bytes.toByteArray();
-    }
+    private byte[] envelope(DnstapEvent event, Message.Builder message) {
+Dnstap.Builder envelope = Dnstap.newBuilder().setType(Dnstap.Type.MESSAGE).setMessage(message);
+if (!settings.identity().isEmpty()) { envelope.setIdentity(ByteString.copyFromUtf8(settings.identity())); }
+if (!settings.version().isEmpty()) { envelope.setVersion(ByteString.copyFromUtf8(settings.version())); }
+if (!event.extra().isEmpty()) { envelope.setExtra(ByteString.copyFromUtf8(event.extra())); }
+return envelope.build().toByteArray();
+}
 
-    /**
-     * Encodes the protobuf type {@code Message}.
-     *
-     * @param response the DNS response in wire format, or an empty array to omit it
-     */
-    private byte[] encodeMessage(DnstapEvent event, DnstapMessageType type, byte[] response)
-            throws IOException {
-        var bytes = new ByteArrayOutputStream(response.length + 128);
-        var output = CodedOutputStream.newInstance(bytes);
-        output.writeEnum(MESSAGE_TYPE, type.number());
-        writeAddresses(output, event);
-        writeTime(output, event.start(), QUERY_SECONDS, QUERY_NANOS);
-        switch (type) {
-            case CLIENT_RESPONSE, FORWARDER_RESPONSE -> {
-                writeTime(output, event.end(), RESPONSE_SECONDS, RESPONSE_NANOS);
-                if (response.length > 0) {
-                    output.writeByteArray(RESPONSE_MESSAGE, response);
-                }
-            }
-            default -> {
-                if (settings.full()) {
-                    output.writeByteArray(QUERY_MESSAGE, DnstapQueryEncoder.encode(event.query()));
-                }
-            }
-        }
-        output.flush();
-        return bytes.toByteArray();
-    }
+/** Starts a message with the fields that queries and responses share. An upstream appears both as the response address, as dnstap specifies, and as the query address, as in CoreDNS. */
+private static Message.Builder newMessage(DnstapEvent event, Message.Type type) {
+Message.Builder message = switch (event) {
+case DnstapEvent.ClientExchange _ -> withAddresses(event.request().client(), event.request().connectionInfo().local()).setSocketProtocol(protocol(event.request()));
+case DnstapEvent.UpstreamExchange exchange -> {
+UpstreamObserver.Peer peer = exchange.upstream();
+yield withAddresses(peer.address(), peer.address()).setSocketProtocol(peer.overTcp() ? SocketProtocol.TCP : SocketProtocol.UDP);
+}
+};
+Instant start = event.start();
+return message.setType(type).setQueryTimeSec(start.getEpochSecond()).setQueryTimeNsec(start.getNano());
+}
 
-    /**
-     * Writes the protocol, addresses and ports. An upstream appears both as the response address,
-     * as dnstap specifies, and as the query address, as in CoreDNS.
-     */
-    private static void writeAddresses(CodedOutputStream output, DnstapEvent event)
-            throws IOException {
-        InetSocketAddress initiator;
-        InetSocketAddress responder;
-        int protocol;
-        switch (event) {
-            case DnstapEvent.ClientExchange client -> {
-                initiator = client.request().client();
-                responder = client.request().connectionInfo().local();
-                protocol = protocol(client);
-            }
-            case DnstapEvent.UpstreamExchange forwarder -> {
-                initiator = forwarder.upstream().address();
-                responder = forwarder.upstream().address();
-                protocol = forwarder.upstream().overTcp() ? TCP : UDP;
-            }
-        }
-        byte[] initiatorAddress = initiator.getAddress().getAddress();
-        output.writeEnum(SOCKET_FAMILY, initiatorAddress.length == 4 ? 1 : 2);
-        output.writeEnum(SOCKET_PROTOCOL, protocol);
-        output.writeByteArray(QUERY_ADDRESS, initiatorAddress);
-        boolean hasResponderAddress = !responder.getAddress().isAnyLocalAddress();
-        if (hasResponderAddress) {
-            output.writeByteArray(RESPONSE_ADDRESS, responder.getAddress().getAddress());
-        }
-        output.writeUInt32(QUERY_PORT, initiator.getPort());
-        output.writeUInt32(RESPONSE_PORT, responder.getPort());
-    }
+private static Message.Builder withAddresses(InetSocketAddress initiator, InetSocketAddress responder) {
+byte[] address = initiator.getAddress().getAddress();
+Message.Builder message = Message.newBuilder().setSocketFamily(address.length == 4 ? SocketFamily.INET : SocketFamily.INET6).setQueryAddress(ByteString.copyFrom(address)).setQueryPort(initiator.getPort()).setResponsePort(responder.getPort());
+if (!responder.getAddress().isAnyLocalAddress()) { message.setResponseAddress(ByteString.copyFrom(responder.getAddress().getAddress())); }
+return message;
+}
 
-    private static int protocol(DnstapEvent.ClientExchange client) {
-        String server = client.request().server();
-        if (server.startsWith("tls:")) {
-            return DNS_OVER_TLS;
-        }
-        if (server.startsWith("https:")) {
-            return DNS_OVER_HTTPS;
-        }
-        return client.request().transport() == DnsTransport.UDP ? UDP : TCP;
-    }
-
-    private static void writeTime(
-            CodedOutputStream output, Instant time, int secondsField, int nanosField)
-            throws IOException {
-        output.writeUInt64(secondsField, time.getEpochSecond());
-        output.writeFixed32(nanosField, time.getNano());
-    }
+private static SocketProtocol protocol(Request request) {
+if (request.server().startsWith("tls:")) { return SocketProtocol.DOT; }
+if (request.server().startsWith("https:")) { return SocketProtocol.DOH; }
+return request.transport() == DnsTransport.UDP ? SocketProtocol.UDP : SocketProtocol.TCP;
+}
 }

@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.dnstap;
 
+import dev.portolan.dns.plugin.dnstap.proto.Message;
+
 import dev.portolan.dns.plugin.log.QueryLogFormat;
 
 import java.util.Optional;
@@ -20,7 +22,7 @@ record DnstapSettings(
         String identity,
         String version,
         Optional<QueryLogFormat> extra,
-        Set<DnstapMessageType> types) {
+        Set<Message.Type> types) {
     DnstapSettings {
         types = Set.copyOf(types);
     }

@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.dnstap;
 
+import dev.portolan.dns.plugin.dnstap.proto.Message;
+
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
@@ -63,7 +65,7 @@ public final class DnstapSetup implements PluginSetup {
         String identity = LocalHostName.get();
         String version = "Portolan";
         Optional<QueryLogFormat> extra = Optional.empty();
-        Set<DnstapMessageType> types = EnumSet.allOf(DnstapMessageType.class);
+        Set<Message.Type> types = EnumSet.allOf(Message.Type.class);
         boolean verifyCertificate = true;
         for (Directive line : directive.block()) {
             switch (line.keyword()) {
@@ -112,14 +114,14 @@ public final class DnstapSetup implements PluginSetup {
                 + "\"; use a path such as /run/dnstap.sock, tcp://HOST:PORT or tls://HOST:PORT";
     }
 
-    private static Set<DnstapMessageType> parseTypes(Directive line) {
+    private static Set<Message.Type> parseTypes(Directive line) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();
         }
-        Set<DnstapMessageType> types = EnumSet.noneOf(DnstapMessageType.class);
+        Set<Message.Type> types = EnumSet.noneOf(Message.Type.class);
         for (CorefileToken token : line.args()) {
             types.add(
-                    Arrays.stream(DnstapMessageType.values())
+                    Arrays.stream(Message.Type.values())
                             .filter(type -> type.name().equals(token.text()))
                             .findFirst()
                             .orElseThrow(() ->

@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.dnstap;
 
+import dev.portolan.dns.plugin.dnstap.proto.Message;
+
 import dev.portolan.dns.plugin.DnsExchange;
 import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.Request;
@@ -36,11 +38,11 @@ final class DnstapSink {
                                 .tag("to", settings.collector().toString())
                                 .register(services.registry()));
         this.logsClients =
-                settings.types().contains(DnstapMessageType.CLIENT_QUERY)
-                        || settings.types().contains(DnstapMessageType.CLIENT_RESPONSE);
+                settings.types().contains(Message.Type.CLIENT_QUERY)
+                        || settings.types().contains(Message.Type.CLIENT_RESPONSE);
         this.logsForwarders =
-                settings.types().contains(DnstapMessageType.FORWARDER_QUERY)
-                        || settings.types().contains(DnstapMessageType.FORWARDER_RESPONSE);
+                settings.types().contains(Message.Type.FORWARDER_QUERY)
+                        || settings.types().contains(Message.Type.FORWARDER_RESPONSE);
     }
 
     AutoCloseable start() {
