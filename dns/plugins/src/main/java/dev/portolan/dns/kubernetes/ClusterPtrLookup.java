@@ -32,14 +32,14 @@ record ClusterPtrLookup(ClusterDnsSettings settings, ClusterIndex index) {
     private List<DomainName> findLocal(InetAddress address, DomainName zone) {
         Optional<Service> service = firstExposed(index.servicesWithClusterIp(address));
         return service.isPresent()
-                ? List.of(name(zone, ClusterNameLookup.serviceLabels(service.get().name())))
+                ? serviceName(zone, service.get())
                 : endpointNames(address, zone, false);
     }
 
     private List<DomainName> findImported(InetAddress address, DomainName zone) {
         Optional<Service> service = firstExposed(index.importsWithIp(address));
         return service.isPresent()
-                ? List.of(name(zone, ClusterNameLookup.serviceLabels(service.get().name())))
+                ? serviceName(zone, service.get())
                 : endpointNames(address, zone, true);
     }
 
@@ -61,18 +61,13 @@ record ClusterPtrLookup(ClusterDnsSettings settings, ClusterIndex index) {
             for (Endpoint endpoint : slice.endpoints()) {
                 if (endpoint.address().equals(address)) {
                     String label = endpoint.label(settings.podNames());
-                    names.add(
-                            name(
-                                    zone,
-                                    ClusterNameLookup.endpointLabels(
-                                            service.get(), label, cluster)));
+                    List<String> labels = ClusterNameLookup.endpointLabels(service.get(), label, cluster);
+ClusterNameLookup.absoluteName(zone, labels).ifPresent(names::add);
                 }
             }
         }
         return names.stream().distinct().toList();
     }
 
-    private static DomainName name(DomainName zone, List<String> labels) {
-        return DomainName.below(zone, labels.toArray(String[]::new));
-    }
+    private static List<DomainName> serviceName(DomainName zone, Service service) { List<String> labels = ClusterNameLookup.serviceLabels(service.name()); return ClusterNameLookup.absoluteName(zone, labels).stream().toList(); }
 }

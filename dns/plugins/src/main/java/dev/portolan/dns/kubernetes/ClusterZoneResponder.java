@@ -1,5 +1,7 @@
 package dev.portolan.dns.kubernetes;
 
+import dev.portolan.discovery.service.ServiceName;
+
 import dev.portolan.dns.corefile.ReverseZones;
 import dev.portolan.dns.kubernetes.NameLookupResult.Target;
 import dev.portolan.dns.wire.DomainName;
@@ -128,7 +130,14 @@ public final class ClusterZoneResponder {
         return lookup.isEmptyNonTerminal(labels, settings.isClusterSet(zone));
     }
 
-    /** Returns the SERVFAIL response that replaces NXDOMAIN until the initial sync completes. */
+    /** Returns true if a name in the zone belongs to an ExternalName service. */
+public boolean isExternalName(DomainName name, DomainName zone) {
+if (!index.hasExternalNameServices()) { return false; }
+List<String> labels = name.labelsBelow(zone);
+return labels.size() == 3 && index.service(ServiceName.of(labels.get(1), labels.get(0))).filter(service -> !service.externalName().isEmpty()).isPresent();
+}
+
+/** Returns the SERVFAIL response that replaces NXDOMAIN until the initial sync completes. */
     public Reply notReady(Query query, DomainName zone) {
         return Reply.negative(source, ResponseCode.SERVFAIL, soa(query, zone))
                 .with(ExtendedError.NOT_READY.option());
@@ -230,21 +239,14 @@ public final class ClusterZoneResponder {
     private Reply answerNs(Query query, DomainName zone) {
         DomainName suffix = query.name();
         Map<DomainName, ResourceRecord> answers = new LinkedHashMap<>();
-        List<ResourceRecord> addresses =
-                nameServers().internalTargets().stream()
-                        .map(server -> {
-                            DomainName name =
-                                    DomainName.below(
-                                            suffix, server.labels().toArray(String[]::new));
-                            answers.putIfAbsent(
-                                    name,
-                                    ResourceRecord.name(
-                                            suffix, RecordType.NS, settings.ttl(), name));
-                            return ResourceRecord.address(
-                                    name, settings.ttl(), server.address().getAddress());
-                        })
-                        .toList();
-        return answers.isEmpty()
+        List<ResourceRecord> addresses = new ArrayList<>();
+for (Target server : nameServers().internalTargets()) {
+DomainName name = ClusterNameLookup.absoluteName(suffix, server.labels()).orElse(null);
+if (name != null) {
+answers.putIfAbsent(name, ResourceRecord.name(suffix, RecordType.NS, settings.ttl(), name));
+addresses.add(ResourceRecord.address(name, settings.ttl(), server.address().getAddress()));
+}}
+return answers.isEmpty()
                 ? noData(query, zone)
                 : positiveAnswer(List.copyOf(answers.values()), addresses);
     }

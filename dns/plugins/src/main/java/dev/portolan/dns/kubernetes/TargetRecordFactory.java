@@ -43,11 +43,9 @@ record TargetRecordFactory(DomainName owner, DomainName zone, int ttlSeconds) {
         List<ResourceRecord> additional = new ArrayList<>();
         Set<Object> seen = new HashSet<>();
         for (Target target : targets) {
-            if (target.port() < 0) {
-                continue;
-            }
-            DomainName name = DomainName.below(zone, target.labels().toArray(String[]::new));
-            if (seen.add(new NameAndPort(name, target.port()))) {
+            DomainName name = ClusterNameLookup.absoluteName(zone, target.labels()).orElse(null);
+if (name == null || target.port() < 0) { continue; }
+if (seen.add(new NameAndPort(name, target.port()))) {
                 answers.add(ResourceRecord.srv(owner, ttlSeconds, 0, weight, target.port(), name));
             }
             if (seen.add(new NameAndAddress(name, target.address()))) {

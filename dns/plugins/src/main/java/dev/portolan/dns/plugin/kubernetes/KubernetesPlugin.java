@@ -127,9 +127,10 @@ final class KubernetesPlugin implements Plugin {
     @Override
     public boolean answersWithoutBlocking(Request request) {
         DomainName name = request.query().name();
-        return cluster.zoneOf(name).isPresent()
+        Optional<DomainName> zone = cluster.zoneOf(name);
+return zone.isPresent()
                 && !cluster.settings().fallsThrough(name)
-                && !cluster.feed().index().hasExternalNameServices();
+                && !responder().isExternalName(name, zone.get());
     }
 
     /**
