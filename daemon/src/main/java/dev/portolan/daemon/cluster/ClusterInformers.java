@@ -40,6 +40,9 @@ final class ClusterInformers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterInformers.class);
     private static final int NOT_FOUND = 404;
 
+/** Objects in a list page, as in client-go. A page is processed on an event loop. */
+private static final long PAGE_SIZE = 500;
+
     private final KubernetesClient client;
     private final Listener listener;
     private final List<SharedIndexInformer<GenericKubernetesResource>> informers =
@@ -79,9 +82,10 @@ final class ClusterInformers implements AutoCloseable {
                     TimeUnit.NANOSECONDS.sleep((long) (1e9 / limits.qps()));
                 }
                 listPermits.acquire();
-                var informer = createInformer(kinds.get(i));
+                WatchedKind kind = kinds.get(i);
+var informer = createInformer(kind);
                 informers.add(informer);
-                informer.start().whenComplete((_, _) -> listPermits.release());
+                informer.start().whenComplete((_, _) -> listPermits.release()).thenRun(() -> markSynced(kind));
             }
         } catch (InterruptedException e) {
             log.debug("event=dns.kubernetes.start-stopped");
@@ -105,14 +109,9 @@ final class ClusterInformers implements AutoCloseable {
                 (kind.labelSelector().isEmpty()
                                 ? resources
                                 : resources.withLabelSelector(kind.labelSelector()))
-                        .runnableInformer(0);
-        informer.itemStore(
-                new ReducedStateItemStore<>(
-                        ReducedStateItemStore.NAME_KEY_STATE,
-                        GenericKubernetesResource.class,
-                        client.getKubernetesSerialization()));
-        informer.addEventHandler(new EventForwarder(kind));
-        informer.exceptionHandler((_, failure) -> {
+                        .withLimit(PAGE_SIZE).runnableInformer(0);
+        informer.removeNamespaceIndex().itemStore(new ForwardingItemStore(type, listener, client.getKubernetesSerialization()));
+informer.exceptionHandler((_, failure) -> {
             if (!closed) {
                 onWatchFailure(kind, failure);
             }
@@ -154,47 +153,5 @@ final class ClusterInformers implements AutoCloseable {
         client.close();
     }
 
-    private final class EventForwarder implements ResourceEventHandler<GenericKubernetesResource> {
-        private final WatchedKind kind;
-
-        EventForwarder(WatchedKind kind) {
-            this.kind = kind;
-        }
-
-        /**
-         * Marks the kind as synced. The informer calls this after it has delivered every listed
-         * object.
-         */
-        @Override
-        public void onList(String version, boolean remainedEmpty) {
-            markSynced(kind);
-        }
-
-        @Override
-        public void onAdd(GenericKubernetesResource added) {
-            forward(added);
-        }
-
-        @Override
-        public void onUpdate(GenericKubernetesResource before, GenericKubernetesResource after) {
-            forward(after);
-        }
-
-        @Override
-        public void onDelete(GenericKubernetesResource deleted, boolean finalStateUnknown) {
-            String namespace = deleted.getMetadata().getNamespace();
-            listener.onDelete(
-                    new ResourceKey(
-                            kind.type(),
-                            Namespace.of(namespace == null ? "" : namespace),
-                            deleted.getMetadata().getName()));
-        }
-
-        private void forward(GenericKubernetesResource object) {
-            object.getMetadata().setManagedFields(null); // large, and unused by DNS
-            listener.onUpsert(
-                    kind.type(),
-                    Document.parse(client.getKubernetesSerialization().asJson(object)));
-        }
-    }
+    
 }
