@@ -165,7 +165,10 @@ final class DnssecPlugin implements Plugin {
      */
     private List<ResourceRecord> signReferral(
             List<ResourceRecord> authority, SignatureCacheMetrics metrics) {
-        List<ResourceRecord> dsRecords =
+        if (authority.stream().anyMatch(record -> record.type() == RecordType.RRSIG)) {
+return authority; // a presigned zone supplies its own proof
+}
+List<ResourceRecord> dsRecords =
                 authority.stream().filter(record -> record.type() == RecordType.DS).toList();
         ResourceRecord first = authority.getFirst();
         List<ResourceRecord> proof =
