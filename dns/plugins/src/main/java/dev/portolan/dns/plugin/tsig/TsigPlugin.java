@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.tsig;
 
+import java.io.IOException;
+
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
@@ -46,7 +48,8 @@ final class TsigPlugin implements Plugin {
                             "the query requires a TSIG signature")
                     : next.handle(request);
         }
-        TsigSigner signer = TsigSigner.verify(query.signed().get(), keys);
+        TsigSigner signer;
+try { signer = TsigSigner.verify(query.signed().get(), keys); } catch (IOException e) { return Reply.failure(ResponseCode.FORMERR, name(), "malformed signed query: " + e.getMessage()); }
         Reply reply =
                 signer.error() == Rcode.NOERROR
                         ? next.handle(request)

@@ -42,9 +42,8 @@ public final class TsigSetup implements PluginSetup {
         Map<DomainName, byte[]> keys = new HashMap<>();
         TsigSettings.CodeSet types = TsigSettings.CodeSet.NONE;
         TsigSettings.CodeSet opcodes = TsigSettings.CodeSet.NONE;
-        List<DomainName> zones = List.of();
-        for (Directive directive : input.directives()) {
-            zones = input.zonesOrBlock(directive.args());
+        Directive directive = input.singleDirective();
+List<DomainName> zones = input.zonesOrBlock(directive.args());
             for (Directive line : directive.block()) {
                 switch (line.keyword()) {
                     case "secret" -> {
@@ -59,7 +58,6 @@ public final class TsigSetup implements PluginSetup {
                     default -> throw directive.unknownProperty(line);
                 }
             }
-        }
         var settings = new TsigSettings(zones, keys, types, opcodes);
         input.context().share(TsigKeys.class, new TsigKeys(keys, input.services().clock()));
         return Optional.of(new TsigPlugin(settings, input.services().clock()));

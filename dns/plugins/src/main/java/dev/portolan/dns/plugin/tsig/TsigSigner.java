@@ -1,5 +1,10 @@
 package dev.portolan.dns.plugin.tsig;
 
+import java.util.List;
+import org.xbill.DNS.WireParseException;
+
+import org.xbill.DNS.Record;
+
 import dev.portolan.dns.wire.MessageSigner;
 import dev.portolan.dns.wire.SignedMessage;
 
@@ -37,23 +42,21 @@ record TsigSigner(
     private static final int ARCOUNT_OFFSET = 10;
 
     /**
-     * Verifies a signed query.
-     *
-     * @throws IllegalStateException if dnsjava cannot parse the message
-     */
-    static TsigSigner verify(SignedMessage query, TsigKeys keys) {
-        byte[] bytes = query.toWire();
-        try {
-            var message = new Message(bytes);
-            TSIGRecord record = message.getTSIG();
-            Optional<TSIG> key = keys.find(record.getName(), record.getAlgorithm());
-            int error = key.isEmpty() ? Rcode.BADKEY : key.get().verify(message, bytes, null);
-            return new TsigSigner(
-                    record, false, key, error, message.getHeader().getID(), keys.clock());
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot parse the signed query", e);
-        }
-    }
+ * Verifies a signed query.
+ *
+ * @throws IOException if the message or its TSIG record is malformed
+ */
+static TsigSigner verify(SignedMessage query, TsigKeys keys) throws IOException {
+byte[] bytes = query.toWire();
+var message = new Message(bytes);
+// dnsjava drops the malformed records of a truncated message, and accepts empty ones in
+// an UPDATE.
+List<Record> additional = message.getSection(Section.ADDITIONAL);
+if (additional.isEmpty() || !(additional.getLast() instanceof TSIGRecord record)) { throw new WireParseException("the last record is not a valid TSIG record"); }
+Optional<TSIG> key = keys.find(record.getName(), record.getAlgorithm());
+int error = key.isEmpty() ? Rcode.BADKEY : key.get().verify(message, bytes, null);
+return new TsigSigner(record, false, key, error, message.getHeader().getID(), keys.clock());
+}
 
     @Override
     public int maxBytes() {
