@@ -78,7 +78,7 @@ final class SecondaryZone {
                 Zone current = refreshFrom(primary);
                 loaded = Optional.of(new LoadedZone(current, clock.instant()));
                 return toDelay(current.timers().refresh());
-            } catch (IOException e) {
+            } catch (IOException | RuntimeException e) {
                 log.warn(
                         "event=dns.zone.not-copied zone={} primary={} detail={}",
                         origin,

@@ -132,7 +132,7 @@ final class SecondaryZoneSet implements AutoCloseable {
         table = ZoneTable.of(zonesByName);
         zonesByName.values().forEach(this::startRefreshing);
         for (SecondaryZone secondary : List.copyOf(refreshTasks.keySet())) {
-            if (!zonesByName.containsValue(secondary)) {
+            if (!isActive(secondary)) {
                 stopRefreshing(secondary);
             }
         }

@@ -1,5 +1,9 @@
 package dev.portolan.dns.plugin.sign;
 
+import dev.portolan.dns.plugin.PeriodicPluginTask;
+
+import org.xbill.DNS.TextParseException;
+
 import dev.portolan.dns.plugin.dnssec.SigningKey;
 import dev.portolan.dns.wire.DomainName;
 
@@ -56,22 +60,10 @@ record SignedZoneFile(
     /** Signs the zone if necessary, then checks periodically until the result is closed. */
     AutoCloseable start() {
         signIfDue();
-        Thread thread = Thread.ofVirtual().name("dns-sign").start(this::resignLoop);
-        return thread::interrupt;
-    }
+        return PeriodicPluginTask.every(CHECK_INTERVAL, "dns-sign", this::signIfDue);
+}
 
-    private void resignLoop() {
-        try {
-            while (true) {
-                Thread.sleep(CHECK_INTERVAL);
-                signIfDue();
-            }
-        } catch (InterruptedException e) {
-            log.debug("event=dns.sign.ended zone={}", zone);
-        }
-    }
-
-    /** Signs the zone if necessary. A failure is logged and leaves the signed copy unchanged. */
+/** Signs the zone if necessary. A failure is logged and leaves the signed copy unchanged. */
     void signIfDue() {
         try {
             Optional<String> reason = reasonToSign();
@@ -109,8 +101,7 @@ record SignedZoneFile(
             }
             return Optional.of("the SOA has no signature");
         } catch (NoSuchFileException e) {
-            return Optional.of("there is no signed file");
-        }
+            return Optional.of("there is no signed file"); } catch (TextParseException e) { return Optional.of("the signed file is corrupt: " + e.getMessage()); }
     }
 
     private void sign() throws IOException, DNSSEC.DNSSECException {
