@@ -301,7 +301,7 @@ final class ClusterSetResolver {
                         settings.schema() == NamingSchema.LIGHTHOUSE
                                 ? records.forLighthouse()
                                 : records)
-                .map(records -> records.limit(settings.answerOptions().maxAnswers()));
+                .map(records -> records.limitPerFamily(settings.answerOptions().maxAnswers()));
     }
 
     private RoutingPreference preference(int turn) {

@@ -125,8 +125,17 @@ record ResolvedService(
                         name, type, exists, targets.subList(0, maxTargets), ports, exporters);
     }
 
-    /**
-     * Applies Lighthouse semantics: a ClusterSetIP service has one address and only the ports that
+    /** Returns a copy with only the most preferred IPv4 and the most preferred IPv6 targets. */
+ResolvedService limitPerFamily(int maxTargets) {
+if (targets.size() <= maxTargets) { return this; }
+List<Target> best = new ArrayList<>();
+int ipv4 = 0; int ipv6 = 0;
+for (Target target : targets) { int rank = target.address().length() == 4 ? ipv4++ : ipv6++; if (rank < maxTargets) { best.add(target); } }
+return new ResolvedService(name, type, exists, best, ports, exporters);
+}
+
+/**
+ * Applies Lighthouse semantics: a ClusterSetIP service has one address per family and only the ports that
      * all exporters share, and a service exists even without ready endpoints.
      */
     ResolvedService forLighthouse() {
@@ -139,7 +148,7 @@ record ResolvedService(
                                 exporters.stream()
                                         .allMatch(exporter -> exporter.ports().contains(port)))
                         .toList();
-        return new ResolvedService(name, type, true, targets, shared, exporters).limit(1);
+        return new ResolvedService(name, type, true, targets, shared, exporters).limitPerFamily(1);
     }
 
     /** Returns a copy that yields NODATA instead of NXDOMAIN if it has no records. */
