@@ -21,20 +21,10 @@ public record ServedCluster(
 
     /** Returns the most specific served zone that contains {@code name}. */
     public Optional<DomainName> zoneOf(DomainName name) {
-        return longestMatchingZone(settings.zones(), name);
+        return name.closestZone(settings.zones());
     }
 
-    /** Returns the most specific of the given zones that contains {@code name}. */
-    public static Optional<DomainName> longestMatchingZone(
-            List<DomainName> zones, DomainName name) {
-        DomainName best = null;
-        for (DomainName zone : zones) {
-            if ((best == null || zone.length() > best.length()) && name.isWithin(zone)) {
-                best = zone;
-            }
-        }
-        return Optional.ofNullable(best);
-    }
+    
 
     /**
      * Returns the search domains that the kubelet configures for the client pod, in order. Returns

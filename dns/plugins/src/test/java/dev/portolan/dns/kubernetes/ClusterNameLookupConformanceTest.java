@@ -174,7 +174,7 @@ class ClusterNameLookupConformanceTest {
     @MethodSource("lookupCases")
     void looksUpServiceTargets(Case testCase) throws UnknownHostException {
         DomainName name = DomainName.parse(testCase.json().path("qname").asText());
-        DomainName zone = ServedCluster.longestMatchingZone(SETTINGS.zones(), name).orElseThrow();
+        DomainName zone = name.closestZone(SETTINGS.zones()).orElseThrow();
         int type = Type.value(testCase.json().path("qtype").asText());
         ClusterIndex index =
                 ClusterDnsFixture.of(

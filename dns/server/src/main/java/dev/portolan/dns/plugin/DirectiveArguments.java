@@ -41,7 +41,10 @@ public final class DirectiveArguments {
         return duration;
     }
 
-    /** Parses an integer from {@code min} to {@code max}, inclusive. */
+    /** Returns true for an option that is enabled by its presence, and rejects any argument. */
+public static boolean flag(Directive line) { if (!line.args().isEmpty()) { throw line.wrongArguments(); } return true; }
+
+/** Parses an integer from {@code min} to {@code max}, inclusive. */
     public static int integer(CorefileToken token, int min, int max) {
         try {
             int number = Integer.parseInt(token.text());

@@ -50,13 +50,7 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
 
     /** Returns the rule's most specific zone that contains the name. */
     Optional<DomainName> zoneOf(DomainName name) {
-        DomainName longest = null;
-        for (DomainName zone : zones) {
-            if (name.isWithin(zone) && (longest == null || zone.length() > longest.length())) {
-                longest = zone;
-            }
-        }
-        return Optional.ofNullable(longest);
+        return name.closestZone(zones);
     }
 
     /** Returns the action of the first matching policy, if any. */

@@ -28,12 +28,7 @@ final class AutoPlugin implements Plugin {
     record ServedDirectory(
             List<DomainName> zones, ZoneDirectory directory, ZoneResponder responder) {
         boolean covers(DomainName name) {
-            for (DomainName zone : zones) {
-                if (name.isWithin(zone)) {
-                    return true;
-                }
-            }
-            return false;
+            return name.isWithinAny(zones);
         }
     }
 

@@ -138,12 +138,7 @@ final class CachePlugin implements Plugin, CacheHitCounter {
     }
 
     private boolean covers(DomainName name) {
-        for (DomainName zone : settings.zones()) {
-            if (name.isWithin(zone)) {
-                return true;
-            }
-        }
-        return false;
+        return name.isWithinAny(settings.zones());
     }
 
     private boolean shouldPrefetch(

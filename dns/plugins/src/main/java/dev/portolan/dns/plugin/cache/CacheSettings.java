@@ -55,12 +55,7 @@ record CacheSettings(
         }
 
         boolean isEnabledFor(DomainName name) {
-            for (DomainName zone : disabledZones) {
-                if (name.isWithin(zone)) {
-                    return false;
-                }
-            }
-            return true;
+            return !name.isWithinAny(disabledZones);
         }
     }
 

@@ -66,14 +66,7 @@ final class DnssecPlugin implements Plugin {
 
     /** Returns the most specific signed zone that contains the name. */
     private Optional<DomainName> zoneOf(DomainName name) {
-        Optional<DomainName> longest = Optional.empty();
-        for (DomainName zone : zones) {
-            if (name.isWithin(zone)
-                    && (longest.isEmpty() || zone.length() > longest.get().length())) {
-                longest = Optional.of(zone);
-            }
-        }
-        return longest;
+        return name.closestZone(zones);
     }
 
     private Reply signResponse(

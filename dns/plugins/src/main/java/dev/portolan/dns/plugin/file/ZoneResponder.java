@@ -67,12 +67,7 @@ public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerR
     }
 
     private boolean fallsThrough(DomainName name) {
-        for (DomainName zone : fallthrough) {
-            if (name.isWithin(zone)) {
-                return true;
-            }
-        }
-        return false;
+        return name.isWithinAny(fallthrough);
     }
 
     /**

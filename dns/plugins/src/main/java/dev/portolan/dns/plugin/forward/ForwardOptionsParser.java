@@ -53,8 +53,8 @@ final class ForwardOptionsParser {
             return;
         }
         switch (line.keyword()) {
-            case "force_tcp" -> forceTcp = parseFlag(line);
-            case "prefer_udp" -> preferUdp = parseFlag(line);
+            case "force_tcp" -> forceTcp = DirectiveArguments.flag(line);
+            case "prefer_udp" -> preferUdp = DirectiveArguments.flag(line);
             case "read_timeout" -> readTimeout = parsePositiveDuration(line);
             case "expire" -> idleTimeout = parsePositiveDuration(line);
             case "max_age" -> maxAge = parseDuration(line);
@@ -64,7 +64,7 @@ final class ForwardOptionsParser {
             case "max_connect_attempts" -> maxAttempts = Optional.of(parseNumber(line));
             case "max_concurrent" -> maxConcurrent = parseNumber(line);
             case "health_check" -> parseHealthCheck(line);
-            case "failfast_all_unhealthy_upstreams" -> failFast = parseFlag(line);
+            case "failfast_all_unhealthy_upstreams" -> failFast = DirectiveArguments.flag(line);
             case "failover" -> {
                 failoverCodes.addAll(parseRcodes(line));
                 if (failoverCodes.contains(ResponseCode.NOERROR)) {
@@ -72,7 +72,7 @@ final class ForwardOptionsParser {
                 }
             }
             case "next" -> nextCodes.addAll(parseRcodes(line));
-            case "next_on_nodata" -> nextOnNodata = parseFlag(line);
+            case "next_on_nodata" -> nextOnNodata = DirectiveArguments.flag(line);
             case "doh_method" -> usePost = isPost(line);
             case "resolver" ->
                     throw line.error(
@@ -157,16 +157,10 @@ final class ForwardOptionsParser {
         };
     }
 
-    private static boolean parseFlag(Directive line) {
-        if (!line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
-        return true;
-    }
+    
 
     private static int parseNumber(Directive line) {
-        line.singleArg();
-        return DirectiveArguments.integer(line.args().getFirst(), 0, Integer.MAX_VALUE);
+        return DirectiveArguments.integer(line.singleToken(), 0, Integer.MAX_VALUE);
     }
 
     private static DomainName parseName(CorefileToken token) {

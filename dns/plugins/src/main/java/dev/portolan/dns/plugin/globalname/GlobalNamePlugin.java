@@ -89,9 +89,7 @@ final class GlobalNamePlugin implements Plugin {
     public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
         Optional<DomainName> zone =
-                settings.zones().stream()
-                        .filter(query.name()::isWithin)
-                        .max((first, second) -> Integer.compare(first.length(), second.length()));
+                query.name().closestZone(settings.zones());
         if (zone.isEmpty()) {
             return next.handle(request);
         }

@@ -76,8 +76,7 @@ public final class GrpcSetup implements PluginSetup {
         }
 
         private static int parseNumber(Directive line, int min, int max) {
-            line.singleArg();
-            return DirectiveArguments.integer(line.args().getFirst(), min, max);
+            return DirectiveArguments.integer(line.singleToken(), min, max);
         }
 
         GrpcPluginSettings settings() {

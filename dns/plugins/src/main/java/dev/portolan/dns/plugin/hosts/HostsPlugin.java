@@ -70,7 +70,7 @@ final class HostsPlugin implements Plugin {
                 yield answerOrFallThrough(records, fileTable, request, next);
             }
             default ->
-                    settings.fallthroughUnsupported() && isWithin(settings.fallthrough(), name)
+                    settings.fallthroughUnsupported() && name.isWithinAny(settings.fallthrough())
                             ? next.handle(request)
                             : answerOrFallThrough(List.of(), fileTable, request, next);
         };
@@ -89,13 +89,13 @@ final class HostsPlugin implements Plugin {
         if (!records.isEmpty()) {
             return answer(records);
         }
-        if (!isWithin(settings.zones(), name)) {
+        if (!name.isWithinAny(settings.zones())) {
             return next.handle(request);
         }
         if (exists(fileTable, name) || exists(inline, name)) {
             return answer(records);
         }
-        return isWithin(settings.fallthrough(), name)
+        return name.isWithinAny(settings.fallthrough())
                 ? next.handle(request)
                 : Reply.failure(ResponseCode.SERVFAIL, name(), "");
     }
@@ -122,12 +122,5 @@ final class HostsPlugin implements Plugin {
         return !table.ipv4(name).isEmpty() || !table.ipv6(name).isEmpty();
     }
 
-    private static boolean isWithin(List<DomainName> zones, DomainName name) {
-        for (DomainName zone : zones) {
-            if (name.isWithin(zone)) {
-                return true;
-            }
-        }
-        return false;
-    }
+    
 }

@@ -46,7 +46,7 @@ final class K8sExternalPlugin implements Plugin {
     @Override
     public Reply serve(Request request, QueryHandler next) {
         DomainName name = request.query().name();
-        Optional<DomainName> zone = ServedCluster.longestMatchingZone(settings.zones(), name);
+        Optional<DomainName> zone = name.closestZone(settings.zones());
         if (zone.isEmpty()) {
             return next.handle(request);
         }

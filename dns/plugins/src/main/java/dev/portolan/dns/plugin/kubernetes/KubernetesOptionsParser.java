@@ -66,10 +66,10 @@ final class KubernetesOptionsParser {
                 ttlSeconds = DirectiveArguments.integer(line.args().getFirst(), 0, MAX_TTL_SECONDS);
             }
             case "pods" -> podMode = parsePodMode(line);
-            case "endpoint_pod_names" -> usePodNames = parseFlag(line);
-            case "noendpoints" -> watchEndpoints = !parseFlag(line);
+            case "endpoint_pod_names" -> usePodNames = DirectiveArguments.flag(line);
+            case "noendpoints" -> watchEndpoints = !DirectiveArguments.flag(line);
             case "ignore" -> ignoreEmptyServices = parseIgnore(line);
-            case "zonal" -> zonal = parseFlag(line);
+            case "zonal" -> zonal = DirectiveArguments.flag(line);
             case "namespaces" -> namespaces = Set.copyOf(requireArgs(line));
             case "namespace_labels" -> namespaceLabels = parseSelector(line);
             case "labels" -> labels = parseSelector(line);
@@ -167,12 +167,7 @@ final class KubernetesOptionsParser {
         return true;
     }
 
-    private static boolean parseFlag(Directive line) {
-        if (!line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
-        return true;
-    }
+    
 
     private static List<String> requireArgs(Directive line) {
         if (line.args().isEmpty()) {

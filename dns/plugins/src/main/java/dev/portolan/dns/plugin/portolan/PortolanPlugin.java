@@ -68,7 +68,7 @@ final class PortolanPlugin implements Plugin {
     @Override
     public Reply serve(Request request, QueryHandler next) {
         DomainName qname = request.query().name();
-        Optional<DomainName> zone = longestMatchingZone(settings.zones(), qname);
+        Optional<DomainName> zone = qname.closestZone(settings.zones());
         if (zone.isEmpty()) {
             return next.handle(request);
         }
@@ -183,14 +183,5 @@ final class PortolanPlugin implements Plugin {
         return current;
     }
 
-    private static Optional<DomainName> longestMatchingZone(
-            List<DomainName> zones, DomainName name) {
-        DomainName best = null;
-        for (DomainName zone : zones) {
-            if (name.isWithin(zone) && (best == null || zone.length() > best.length())) {
-                best = zone;
-            }
-        }
-        return Optional.ofNullable(best);
-    }
+    
 }

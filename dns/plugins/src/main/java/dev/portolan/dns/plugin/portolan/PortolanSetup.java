@@ -70,13 +70,13 @@ public final class PortolanSetup implements PluginSetup {
             switch (line.keyword()) {
                 case "ttl" -> ttl = parseTtl(line);
                 case "schema" -> schema = parseSchema(line);
-                case "noendpoints" -> servesEndpoints = !parseFlag(line);
+                case "noendpoints" -> servesEndpoints = !DirectiveArguments.flag(line);
                 case "policy" -> policy = parsePolicy(line);
                 case "spill" -> spillPercent = parseNumber(line, 1, 100);
                 case "max_answers" -> maxAnswers = parseNumber(line, 1, 1_000);
-                case "ecs" -> ecsEnabled = parseFlag(line);
-                case "stale" -> maxStaleness = DirectiveArguments.duration(singleArgument(line));
-                case "why" -> whyEnabled = parseFlag(line);
+                case "ecs" -> ecsEnabled = DirectiveArguments.flag(line);
+                case "stale" -> maxStaleness = DirectiveArguments.duration(line.singleToken());
+                case "why" -> whyEnabled = DirectiveArguments.flag(line);
                 case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
                 case "kubeconfig" ->
                         throw line.error(
@@ -139,23 +139,13 @@ public final class PortolanSetup implements PluginSetup {
                         DirectiveArguments.integer(line.args().getLast(), 0, 60_000));
     }
 
-    private static boolean parseFlag(Directive line) {
-        if (!line.args().isEmpty()) {
-            throw line.wrongArguments();
-        }
-        return true;
-    }
+    
 
     private static int parseNumber(Directive line, int min, int max) {
-        return DirectiveArguments.integer(singleArgument(line), min, max);
+        return DirectiveArguments.integer(line.singleToken(), min, max);
     }
 
-    private static CorefileToken singleArgument(Directive line) {
-        if (line.args().size() != 1) {
-            throw line.wrongArguments();
-        }
-        return line.args().getFirst();
-    }
+    
 
     private static int parseTtl(Directive line) {
         String word = line.singleArg();

@@ -84,14 +84,7 @@ final class TemplatePlugin implements Plugin {
                 || !matchesOrAny(rule.type(), query.type(), RecordType.ANY)) {
             return Optional.empty();
         }
-        Optional<DomainName> longest = Optional.empty();
-        for (DomainName zone : rule.zones()) {
-            if (query.name().isWithin(zone)
-                    && (longest.isEmpty() || zone.length() > longest.get().length())) {
-                longest = Optional.of(zone);
-            }
-        }
-        return longest;
+        return query.name().closestZone(rule.zones());
     }
 
     private static boolean matchesOrAny(int configured, int queried, int any) {

@@ -56,7 +56,7 @@ public final class TraceSetup implements PluginSetup {
                 case "every" ->
                         sampleEvery =
                                 DirectiveArguments.integer(
-                                        singleArgument(line), 0, Integer.MAX_VALUE);
+                                        line.singleToken(), 0, Integer.MAX_VALUE);
                 case "service" -> service = line.singleArg();
                 case "client_server" -> sharesClientSpan = parseClientServer(line, collector);
                 default -> export = parseExportOption(directive, line, export, collector);
@@ -148,7 +148,7 @@ public final class TraceSetup implements PluginSetup {
                             current.batchInterval(),
                             current.analyticsRate());
             case "zipkin_max_batch_interval" -> {
-                Duration interval = DirectiveArguments.duration(singleArgument(line));
+                Duration interval = DirectiveArguments.duration(line.singleToken());
                 yield new ExportOptions(
                         current.maxQueueSize(),
                         current.maxBatchSize(),
@@ -167,7 +167,7 @@ public final class TraceSetup implements PluginSetup {
 
     /** Parses a size. As in CoreDNS, zero selects the default. */
     private static int parseSize(Directive line, int defaultSize) {
-        int size = DirectiveArguments.integer(singleArgument(line), 0, Integer.MAX_VALUE);
+        int size = DirectiveArguments.integer(line.singleToken(), 0, Integer.MAX_VALUE);
         return size == 0 ? defaultSize : size;
     }
 
@@ -190,10 +190,5 @@ public final class TraceSetup implements PluginSetup {
         throw line.error("datadog analytics rate must be between 0 and 1, not " + text);
     }
 
-    private static CorefileToken singleArgument(Directive line) {
-        if (line.args().size() != 1) {
-            throw line.wrongArguments();
-        }
-        return line.args().getFirst();
-    }
+    
 }

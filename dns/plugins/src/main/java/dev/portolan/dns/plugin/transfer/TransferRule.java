@@ -33,13 +33,7 @@ record TransferRule(
 
     /** Returns the label count of the longest zone that contains the name, or -1 if none does. */
     int longestMatch(DomainName name) {
-        int longest = -1;
-        for (DomainName zone : zones) {
-            if (name.isWithin(zone)) {
-                longest = Math.max(longest, zone.labelCount());
-            }
-        }
-        return longest;
+        return name.closestZone(zones).map(DomainName::labelCount).orElse(-1);
     }
 
     boolean allows(InetAddress client) {

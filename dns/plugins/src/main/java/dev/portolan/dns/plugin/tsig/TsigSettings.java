@@ -40,12 +40,7 @@ record TsigSettings(
     }
 
     boolean covers(DomainName name) {
-        for (DomainName zone : zones) {
-            if (name.isWithin(zone)) {
-                return true;
-            }
-        }
-        return false;
+        return name.isWithinAny(zones);
     }
 
     boolean mustBeSigned(Query query) {
