@@ -1,5 +1,10 @@
 package dev.portolan.dns.kubernetes;
 
+import java.net.InetSocketAddress;
+import dev.portolan.dns.plugin.QueryMetadata;
+import dev.portolan.dns.plugin.DnsTransport;
+import java.net.InetAddress;
+
 import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +78,8 @@ String corefile = """
                     }
                 }
                 """;
-return TestPluginChain.of(corefile, cluster.source(), TestPluginChain::fallthroughReply).query(DnsTestRequests.overTcp(Query.of(DomainName.parse(name), type))).answers();
+var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 53);
+var request = new Request(Query.of(DomainName.parse(name), type), new Request.ConnectionInfo(address, address, DnsTransport.TCP, "dns://:53"), DomainName.ROOT, new QueryMetadata(), 0, Request.InternalResolver.REFUSE_ALL);
+return TestPluginChain.of(corefile, cluster.source(), TestPluginChain::fallthroughReply).query(request).answers();
 }
 }

@@ -1,5 +1,13 @@
 package dev.portolan.dns.plugin.dnstap;
 
+import dev.portolan.dns.wire.DomainName;
+import dev.portolan.dns.wire.RecordType;
+import dev.portolan.dns.plugin.DnsExchange;
+import dev.portolan.dns.wire.Query;
+import dev.portolan.dns.fixture.PluginUnderTest;
+import dev.portolan.dns.fixture.DnsTestRequests;
+import dev.portolan.dns.wire.Reply;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -131,33 +139,19 @@ class DnstapIT {
     @Test
     void stalledCollectorDoesNotBlockQueries() throws Exception {
         try (var stalledCollector = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            DnsServer server =
-                    startServer(
-                            ".",
-                            "whoami\ndnstap tcp://127.0.0.1:%d full"
-                                    .formatted(stalledCollector.getLocalPort()));
-            SimpleResolver resolver = resolver(port(server));
+            var dnstap = PluginUnderTest.of("dnstap tcp://127.0.0.1:" + stalledCollector.getLocalPort());
+resources.add(dnstap.context().tasks().getFirst().get());
+var exchange = new DnsExchange(DnsTestRequests.of(Query.of(DomainName.ROOT, RecordType.A)), Reply.drop(""), 0, 0, 0);
 
-            for (int i = 0; i < 10_050; i++) {
-                resolver.send(query());
-            }
+for (int i = 0; i < 10_050; i++) { dnstap.plugin().observe(exchange); }
 
-            assertThat(registry.get("portolan_dns_dnstap_dropped").counter().count())
-                    .isGreaterThanOrEqualTo(1);
+assertThat(dnstap.registry().get("portolan_dns_dnstap_dropped").counter().count()).isEqualTo(50);
         }
     }
 
-    private static Message query() throws IOException {
-        return Message.newQuery(
-                Record.newRecord(Name.fromString("www.example.org."), Type.A, DClass.IN));
-    }
+    
 
-    private static SimpleResolver resolver(int port) throws IOException {
-        var resolver = new SimpleResolver("127.0.0.1");
-        resolver.setPort(port);
-        resolver.setTimeout(Duration.ofSeconds(10));
-        return resolver;
-    }
+    
 
     /**
      * Starts {@code fstrm_capture} and returns its output file, which is complete once {@link
