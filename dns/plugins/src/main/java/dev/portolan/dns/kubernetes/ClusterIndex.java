@@ -1,5 +1,9 @@
 package dev.portolan.dns.kubernetes;
 
+import io.vavr.collection.HashMap;
+
+import dev.portolan.dns.wire.DomainName;
+
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.ClusterIndexKey.IndexType;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
@@ -7,8 +11,6 @@ import dev.portolan.dns.kubernetes.IndexedObject.Pod;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
 import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.model.resource.ResourceKey;
-
-import io.vavr.collection.HashMap;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -20,52 +22,43 @@ import java.util.Optional;
  * update returns a new index that shares all unchanged structure.
  */
 public final class ClusterIndex {
-    public static final ClusterIndex EMPTY = new ClusterIndex(HashMap.empty(), HashMap.empty(), 0);
+    public static final ClusterIndex EMPTY =
+            new ClusterIndex(HashMap.empty(), HashMap.empty(), 0, 0);
 
-    private final HashMap<ResourceKey, IndexedObject> objects;
-    private final HashMap<ClusterIndexKey, List<IndexedObject>> byIndexKey;
-    private final long serial;
+    private final HashMap<ResourceKey, IndexBucket.Entry> objects;
+    private final HashMap<ClusterIndexKey, IndexBucket> byIndexKey;
+    private final long nextSequence;
+private final long serial;
 
     private ClusterIndex(
-            HashMap<ResourceKey, IndexedObject> objects,
-            HashMap<ClusterIndexKey, List<IndexedObject>> byIndexKey,
-            long serial) {
+            HashMap<ResourceKey, IndexBucket.Entry> objects,
+            HashMap<ClusterIndexKey, IndexBucket> byIndexKey,
+            long nextSequence, long serial) {
         this.objects = objects;
         this.byIndexKey = byIndexKey;
-        this.serial = serial;
+        this.nextSequence = nextSequence; this.serial = serial;
     }
 
     /** Returns a copy with the object added, replacing any object with the same key. */
     public ClusterIndex with(IndexedObject object) {
         ClusterIndex base = without(object.key());
-        HashMap<ClusterIndexKey, List<IndexedObject>> updated = base.byIndexKey;
-        for (ClusterIndexKey indexKey : object.indexKeys()) {
-            List<IndexedObject> bucket = new ArrayList<>(updated.getOrElse(indexKey, List.of()));
-            if (!bucket.contains(object)) {
-                bucket.add(object);
-            }
-            updated = updated.put(indexKey, List.copyOf(bucket));
-        }
-        return new ClusterIndex(base.objects.put(object.key(), object), updated, serial);
-    }
+        HashMap<ClusterIndexKey, IndexBucket> updated = base.byIndexKey;
+        var entry = new IndexBucket.Entry(nextSequence, object);
+for (ClusterIndexKey indexKey : object.indexKeys()) { IndexBucket bucket = updated.get(indexKey).getOrNull(); updated = updated.put(indexKey, bucket == null ? entry : bucket.with(entry)); }
+return new ClusterIndex(base.objects.put(object.key(), entry), updated, nextSequence + 1, serial);
+}
 
-    public ClusterIndex without(ResourceKey key) {
-        IndexedObject old = objects.get(key).getOrNull();
-        if (old == null) {
+public ClusterIndex without(ResourceKey key) {
+IndexBucket.Entry old = objects.get(key).getOrNull();
+if (old == null) {
             return this;
         }
-        HashMap<ClusterIndexKey, List<IndexedObject>> updated = byIndexKey;
-        for (ClusterIndexKey indexKey : old.indexKeys()) {
-            List<IndexedObject> remaining =
-                    updated.getOrElse(indexKey, List.of()).stream()
-                            .filter(object -> !object.key().equals(key))
-                            .toList();
-            updated =
-                    remaining.isEmpty()
-                            ? updated.remove(indexKey)
-                            : updated.put(indexKey, remaining);
-        }
-        return new ClusterIndex(objects.remove(key), updated, serial);
+        HashMap<ClusterIndexKey, IndexBucket> updated = byIndexKey;
+        for (ClusterIndexKey indexKey : old.object().indexKeys()) {
+Optional<IndexBucket> remaining = updated.get(indexKey).toJavaOptional().flatMap(bucket -> bucket.without(old));
+updated = remaining.isEmpty() ? updated.remove(indexKey) : updated.put(indexKey, remaining.get());
+}
+return new ClusterIndex(objects.remove(key), updated, nextSequence, serial);
     }
 
     /**
@@ -74,7 +67,7 @@ public final class ClusterIndex {
      * @param newSerial the serial; SOA records use it modulo 2^32
      */
     public ClusterIndex withSerial(long newSerial) {
-        return new ClusterIndex(objects, byIndexKey, newSerial);
+        return new ClusterIndex(objects, byIndexKey, nextSequence, newSerial);
     }
 
     long serial() {
@@ -90,15 +83,17 @@ public final class ClusterIndex {
         return service(name).filter(service -> service.reach() == ServiceKind.HEADLESS).isPresent();
     }
 
-    public boolean hasExternalNameServices() {
-        return byIndexKey.containsKey(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, ""));
-    }
+    /** Returns true if a name in the zone belongs to an ExternalName service. */
+public boolean isExternalName(DomainName name, DomainName zone) {
+if (!byIndexKey.containsKey(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, ""))) { return false; }
+List<String> labels = name.labelsBelow(zone);
+return labels.size() == 3 && service(ServiceName.of(labels.get(1), labels.get(0))).filter(service -> !service.externalName().isEmpty()).isPresent();
+}
 
     /** Returns all ServiceImports if {@code imported} is true, otherwise all Services. */
     List<Service> services(boolean imported) {
         List<Service> services = new ArrayList<>();
-        objects.forEach((_, object) -> {
-            if (object instanceof Service service && service.isImport() == imported) {
+        objects.forEach((_, entry) -> { if (entry.object() instanceof Service service && service.isImport() == imported) {
                 services.add(service);
             }
         });
@@ -148,15 +143,7 @@ public final class ClusterIndex {
 
     private <T extends IndexedObject> List<T> findAll(
             Class<T> type, IndexType indexType, Object value) {
-        List<IndexedObject> matches =
-                byIndexKey.getOrElse(new ClusterIndexKey(indexType, value), List.of());
-        if (matches.isEmpty()) {
-            return List.of();
-        }
-        List<T> typed = new ArrayList<>(matches.size());
-        for (IndexedObject object : matches) {
-            typed.add(type.cast(object));
-        }
-        return typed;
-    }
+        IndexBucket bucket = byIndexKey.get(new ClusterIndexKey(indexType, value)).getOrNull();
+return bucket == null ? List.of() : bucket.objects(type);
+}
 }

@@ -130,12 +130,7 @@ public final class ClusterZoneResponder {
         return lookup.isEmptyNonTerminal(labels, settings.isClusterSet(zone));
     }
 
-    /** Returns true if a name in the zone belongs to an ExternalName service. */
-public boolean isExternalName(DomainName name, DomainName zone) {
-if (!index.hasExternalNameServices()) { return false; }
-List<String> labels = name.labelsBelow(zone);
-return labels.size() == 3 && index.service(ServiceName.of(labels.get(1), labels.get(0))).filter(service -> !service.externalName().isEmpty()).isPresent();
-}
+    
 
 /** Returns the SERVFAIL response that replaces NXDOMAIN until the initial sync completes. */
     public Reply notReady(Query query, DomainName zone) {

@@ -1,5 +1,8 @@
 package dev.portolan.dns.kubernetes;
 
+import java.util.stream.IntStream;
+import java.util.List;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.discovery.service.ServiceName;
@@ -64,7 +67,20 @@ class ClusterIndexUpdaterTest {
         assertThat(updater.index().podsWithIp(address)).isEmpty();
     }
 
-    @ParameterizedTest
+    @Test void objectsThatShareAKeyKeepTheirUpdateOrder() {
+updater.onSynced();
+List.of("d", "a", "c", "b", "a").forEach(name -> service(name, "10.0.0.1").publishTo(updater));
+
+assertThat(updater.index().servicesWithClusterIp(InetAddress.ofLiteral("10.0.0.1"))).extracting(service -> service.key().name()).containsExactly("d", "c", "b", "a");
+}
+
+@Test void craftedIpv6AddressesDoNotCollide() {
+IntStream hashes = IntStream.range(0, 100).mapToObj(i -> InetAddress.ofLiteral("fd00::%x:0:%x".formatted(i, 100 - i))).map(ip -> new ClusterIndexKey(ClusterIndexKey.IndexType.ENDPOINT_ADDRESS, ip)).mapToInt(ClusterIndexKey::hashCode);
+
+assertThat(hashes.distinct().count()).isGreaterThan(90);
+}
+
+@ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void incrementalUpdatesMatchRebuiltIndex(long seed) {
         var random = new SplittableRandom(seed);

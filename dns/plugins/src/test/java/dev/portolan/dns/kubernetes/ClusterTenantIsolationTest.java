@@ -1,5 +1,7 @@
 package dev.portolan.dns.kubernetes;
 
+import java.time.Instant;
+
 import java.net.InetSocketAddress;
 import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.DnsTransport;
@@ -49,6 +51,16 @@ String name = "db." + LONG + ".svc.set.local";
 assertOnlyHarmlessServiceIsTransferred();
 assertThat(answers(name, RecordType.AAAA)).hasSize(1_000);
 assertThat(answers(name, RecordType.SRV).size()).isBetween(4_000, 20_000);
+}
+
+@Test void onlyQueriesForAnExternalNameMayBlock() {
+var updater = new ClusterIndexUpdater(() -> Instant.EPOCH);
+cluster.object("Service", "shop/out", "{spec:{type:'ExternalName',externalName:'a.org'}}").publishTo(updater);
+updater.onSynced();
+DomainName zone = DomainName.parse("local");
+
+assertThat(updater.index().isExternalName(DomainName.parse("out.shop.svc.local"), zone)).isTrue();
+assertThat(updater.index().isExternalName(DomainName.parse("web.shop.svc.local"), zone)).isFalse();
 }
 
 private static String thousand(String format) { return IntStream.rangeClosed(1, 1_000).mapToObj(format::formatted).collect(Collectors.joining(",")); }

@@ -130,7 +130,7 @@ final class KubernetesPlugin implements Plugin {
         Optional<DomainName> zone = cluster.zoneOf(name);
 return zone.isPresent()
                 && !cluster.settings().fallsThrough(name)
-                && !responder().isExternalName(name, zone.get());
+                && !cluster.feed().index().isExternalName(name, zone.get());
     }
 
     /**
