@@ -78,6 +78,26 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <!-- Reads B3 headers. -->
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-extension-trace-propagators</artifactId>
+    </dependency>
+    <dependency>
+      <!-- OpenTelemetry stopped publishing its Zipkin exporter in 1.65. -->
+      <groupId>io.zipkin.zipkin2</groupId>
+      <artifactId>zipkin</artifactId>
+    </dependency>
+    <dependency>
+      <!-- The trust manager for dnstap's skipverify. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+    </dependency>
+    <dependency>
+      <!-- SipHash for keys that tenants choose. -->
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>
@@ -121,12 +141,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Decodes spans like a Zipkin server. -->
-      <groupId>io.zipkin.zipkin2</groupId>
-      <artifactId>zipkin</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <!-- The debug plugin changes the log level. -->
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
@@ -138,4 +152,21 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <extensions>
+      <extension>
+        <!-- Names this machine's protoc: ${os.detected.classifier}. -->
+        <groupId>kr.motd.maven</groupId>
+        <artifactId>os-maven-plugin</artifactId>
+        <version>1.7.1</version>
+      </extension>
+    </extensions>
+    <plugins>
+      <plugin>
+        <groupId>org.xolstice.maven.plugins</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
 </project>
