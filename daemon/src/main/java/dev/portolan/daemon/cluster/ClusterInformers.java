@@ -7,18 +7,13 @@ import dev.portolan.dns.kubernetes.KubernetesSource.Listener;
 import dev.portolan.dns.kubernetes.KubernetesSource.RateLimits;
 import dev.portolan.dns.kubernetes.KubernetesSource.WatchRequest;
 import dev.portolan.dns.kubernetes.KubernetesSource.WatchedKind;
-import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
-import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
-import io.fabric8.kubernetes.client.informers.cache.ReducedStateItemStore;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +35,8 @@ final class ClusterInformers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterInformers.class);
     private static final int NOT_FOUND = 404;
 
-/** Objects in a list page, as in client-go. A page is processed on an event loop. */
-private static final long PAGE_SIZE = 500;
+    /** Objects in a list page, as in client-go. A page is processed on an event loop. */
+    private static final long PAGE_SIZE = 500;
 
     private final KubernetesClient client;
     private final Listener listener;
@@ -83,9 +78,11 @@ private static final long PAGE_SIZE = 500;
                 }
                 listPermits.acquire();
                 WatchedKind kind = kinds.get(i);
-var informer = createInformer(kind);
+                var informer = createInformer(kind);
                 informers.add(informer);
-                informer.start().whenComplete((_, _) -> listPermits.release()).thenRun(() -> markSynced(kind));
+                informer.start()
+                        .whenComplete((_, _) -> listPermits.release())
+                        .thenRun(() -> markSynced(kind));
             }
         } catch (InterruptedException e) {
             log.debug("event=dns.kubernetes.start-stopped");
@@ -109,9 +106,13 @@ var informer = createInformer(kind);
                 (kind.labelSelector().isEmpty()
                                 ? resources
                                 : resources.withLabelSelector(kind.labelSelector()))
-                        .withLimit(PAGE_SIZE).runnableInformer(0);
-        informer.removeNamespaceIndex().itemStore(new ForwardingItemStore(type, listener, client.getKubernetesSerialization()));
-informer.exceptionHandler((_, failure) -> {
+                        .withLimit(PAGE_SIZE)
+                        .runnableInformer(0);
+        informer.removeNamespaceIndex()
+                .itemStore(
+                        new ForwardingItemStore(
+                                type, listener, client.getKubernetesSerialization()));
+        informer.exceptionHandler((_, failure) -> {
             if (!closed) {
                 onWatchFailure(kind, failure);
             }
@@ -152,6 +153,4 @@ informer.exceptionHandler((_, failure) -> {
         informers.forEach(SharedIndexInformer::stop);
         client.close();
     }
-
-    
 }

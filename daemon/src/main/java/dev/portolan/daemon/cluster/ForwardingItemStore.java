@@ -1,71 +1,117 @@
 package dev.portolan.daemon.cluster;
 
-import java.util.Map;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
-import io.fabric8.kubernetes.client.informers.cache.ItemStore;
-import org.slf4j.LoggerFactory;
-import java.util.stream.Stream;
+import dev.portolan.dns.kubernetes.KubernetesSource;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ResourceType;
-import org.slf4j.Logger;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
-import org.jspecify.annotations.Nullable;
+import dev.portolan.model.resource.ResourceType;
+
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import java.util.concurrent.ConcurrentHashMap;
-
-import dev.portolan.dns.kubernetes.KubernetesSource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
+import io.fabric8.kubernetes.client.informers.cache.ItemStore;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-/** An informer's store that passes every change to a listener and keeps only resource versions. Thread-safe.
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * An informer's store that passes every change to a listener and keeps only resource versions.
+ * Thread-safe.
  *
- * <p>The store hides changes from the informer, whose queue for event handlers has no bound. The client reads on only after the listener returns, so a flood of changes meets backpressure. */
+ * <p>The store hides changes from the informer, whose queue for event handlers has no bound. The
+ * client reads on only after the listener returns, so a flood of changes meets backpressure.
+ */
 final class ForwardingItemStore implements ItemStore<GenericKubernetesResource> {
-private static final Logger log = LoggerFactory.getLogger(ForwardingItemStore.class);
+    private static final Logger log = LoggerFactory.getLogger(ForwardingItemStore.class);
 
-private final ResourceType type;
-private final KubernetesSource.Listener listener;
-private final KubernetesSerialization serialization;
-private final Map<String, String> versions = new ConcurrentHashMap<>();
+    private final ResourceType type;
+    private final KubernetesSource.Listener listener;
+    private final KubernetesSerialization serialization;
+    private final Map<String, String> versions = new ConcurrentHashMap<>();
 
-ForwardingItemStore(ResourceType type, KubernetesSource.Listener listener, KubernetesSerialization serialization) { this.type = type; this.listener = listener; this.serialization = serialization; }
+    ForwardingItemStore(
+            ResourceType type,
+            KubernetesSource.Listener listener,
+            KubernetesSerialization serialization) {
+        this.type = type;
+        this.listener = listener;
+        this.serialization = serialization;
+    }
 
-@Override public String getKey(GenericKubernetesResource object) {
-String namespace = object.getMetadata().getNamespace();
-return (namespace == null ? "" : namespace) + "/" + object.getMetadata().getName();
-}
+    @Override
+    public String getKey(GenericKubernetesResource object) {
+        String namespace = object.getMetadata().getNamespace();
+        return (namespace == null ? "" : namespace) + "/" + object.getMetadata().getName();
+    }
 
-/** Returns the object as its own predecessor, so that the informer queues no event. */
-@Override public GenericKubernetesResource put(String key, GenericKubernetesResource object) {
-String version = String.valueOf(object.getMetadata().getResourceVersion());
-if (!version.equals(versions.put(key, version))) {
-object.getMetadata().setManagedFields(null); // large, and unused by DNS
-try { listener.onUpsert(type, Document.parse(serialization.asJson(object))); } catch (RuntimeException e) {
-// One unreadable object must not fail the list for all namespaces.
-log.warn("event=dns.kubernetes.object-ignored type={} key={}", type, key, e);
-}}
-return object;
-}
+    /** Returns the object as its own predecessor, so that the informer queues no event. */
+    @Override
+    public GenericKubernetesResource put(String key, GenericKubernetesResource object) {
+        String version = String.valueOf(object.getMetadata().getResourceVersion());
+        if (!version.equals(versions.put(key, version))) {
+            object.getMetadata().setManagedFields(null); // large, and unused by DNS
+            try {
+                listener.onUpsert(type, Document.parse(serialization.asJson(object)));
+            } catch (RuntimeException e) {
+                // One unreadable object must not fail the list for all namespaces.
+                log.warn("event=dns.kubernetes.object-ignored type={} key={}", type, key, e);
+            }
+        }
+        return object;
+    }
 
-/** Returns null, so that the informer queues no event. */
-@Override public @Nullable GenericKubernetesResource remove(String key) {
-if (versions.remove(key) != null) { listener.onDelete(parseKey(key)); }
-return null;
-}
+    /** Returns null, so that the informer queues no event. */
+    @Override
+    public @Nullable GenericKubernetesResource remove(String key) {
+        if (versions.remove(key) != null) {
+            listener.onDelete(parseKey(key));
+        }
+        return null;
+    }
 
-@Override public @Nullable GenericKubernetesResource get(String key) { return versions.containsKey(key) ? nameOnlyObject(key) : null; }
+    @Override
+    public @Nullable GenericKubernetesResource get(String key) {
+        return versions.containsKey(key) ? nameOnlyObject(key) : null;
+    }
 
-@Override public Stream<String> keySet() { return versions.keySet().stream(); }
+    @Override
+    public Stream<String> keySet() {
+        return versions.keySet().stream();
+    }
 
-@Override public Stream<GenericKubernetesResource> values() { return keySet().map(this::nameOnlyObject); }
+    @Override
+    public Stream<GenericKubernetesResource> values() {
+        return keySet().map(this::nameOnlyObject);
+    }
 
-@Override public int size() { return versions.size(); }
+    @Override
+    public int size() {
+        return versions.size();
+    }
 
-@Override public boolean isFullState() { return false; }
+    @Override
+    public boolean isFullState() {
+        return false;
+    }
 
-private ResourceKey parseKey(String key) { int slash = key.indexOf('/'); return new ResourceKey(type, Namespace.of(key.substring(0, slash)), key.substring(slash + 1)); }
+    private ResourceKey parseKey(String key) {
+        int slash = key.indexOf('/');
+        return new ResourceKey(
+                type, Namespace.of(key.substring(0, slash)), key.substring(slash + 1));
+    }
 
-private GenericKubernetesResource nameOnlyObject(String key) {
-ResourceKey parsed = parseKey(key);
-return new GenericKubernetesResourceBuilder().withNewMetadata().withNamespace(parsed.namespace().name()).withName(parsed.name()).endMetadata().build();
-}
+    private GenericKubernetesResource nameOnlyObject(String key) {
+        ResourceKey parsed = parseKey(key);
+        return new GenericKubernetesResourceBuilder()
+                .withNewMetadata()
+                .withNamespace(parsed.namespace().name())
+                .withName(parsed.name())
+                .endMetadata()
+                .build();
+    }
 }

@@ -1,10 +1,10 @@
 package dev.portolan.dns.kubernetes;
 
-import java.security.SecureRandom;
-
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
+
 import java.net.Inet6Address;
+import java.security.SecureRandom;
 
 /**
  * A secondary key in the {@link ClusterIndex}.
@@ -12,13 +12,21 @@ import java.net.Inet6Address;
  * @param value the indexed value, whose class depends on the {@link IndexType}
  */
 record ClusterIndexKey(IndexType indexType, Object value) {
-private static final HashFunction KEYED_HASH = Hashing.sipHash24(new SecureRandom().nextLong(), new SecureRandom().nextLong());
+    private static final HashFunction KEYED_HASH =
+            Hashing.sipHash24(new SecureRandom().nextLong(), new SecureRandom().nextLong());
 
-/** Hashes IPv6 addresses with a secret key. The JDK only adds up their four words, so one EndpointSlice could hold thousands of colliding keys. */
-@Override public int hashCode() {
-int hash = value instanceof Inet6Address address ? KEYED_HASH.hashBytes(address.getAddress()).asInt() : value.hashCode();
-return 31 * indexType.hashCode() + hash;
-}
+    /**
+     * Hashes IPv6 addresses with a secret key. The JDK only adds up their four words, so one
+     * EndpointSlice could hold thousands of colliding keys.
+     */
+    @Override
+    public int hashCode() {
+        int hash =
+                value instanceof Inet6Address address
+                        ? KEYED_HASH.hashBytes(address.getAddress()).asInt()
+                        : value.hashCode();
+        return 31 * indexType.hashCode() + hash;
+    }
 
     /** The secondary indexes. */
     enum IndexType {

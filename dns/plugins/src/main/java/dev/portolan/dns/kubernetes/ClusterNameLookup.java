@@ -1,12 +1,11 @@
 package dev.portolan.dns.kubernetes;
 
-import dev.portolan.dns.wire.DomainName;
-
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.IndexedObject.Endpoint;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
 import dev.portolan.dns.kubernetes.NameLookupResult.Target;
+import dev.portolan.dns.wire.DomainName;
 import dev.portolan.model.service.ServicePort;
 
 import java.net.InetAddress;
@@ -19,8 +18,11 @@ import java.util.Optional;
  * type.
  */
 record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
-/** The number of targets after which further ports are left out, because tenants control both factors of addresses times ports. A DNS message holds far fewer SRV records. */
-static final int MAX_SRV_TARGETS = 16_384;
+    /**
+     * The number of targets after which further ports are left out, because tenants control both
+     * factors of addresses times ports. A DNS message holds far fewer SRV records.
+     */
+    static final int MAX_SRV_TARGETS = 16_384;
 
     /**
      * Returns the addresses and ports, or the CNAME target, of a name.
@@ -141,15 +143,20 @@ static final int MAX_SRV_TARGETS = 16_384;
         List<Target> outOfZone = new ArrayList<>();
         for (EndpointSlice slice : slices(name, clusterSet)) {
             String cluster = clusterSet ? slice.cluster() : "";
-List<ServicePort> ports = new ArrayList<>(slice.ports());
-ports.removeIf(port -> !matchesPort(queryName, port));
+            List<ServicePort> ports = new ArrayList<>(slice.ports());
+            ports.removeIf(port -> !matchesPort(queryName, port));
             for (Endpoint endpoint : slice.endpoints()) {
                 String label = endpoint.label(settings.podNames());
                 if (matchesEndpoint(queryName, label, cluster)) {
                     List<String> labels = endpointLabels(name, label, cluster);
                     List<Target> targets =
                             matchesTopology(queryName, endpoint) ? inZone : outOfZone;
-                    for (ServicePort port : ports) { targets.add(new Target(labels, endpoint.address(), port.port())); if (targets.size() >= MAX_SRV_TARGETS) { break; } }
+                    for (ServicePort port : ports) {
+                        targets.add(new Target(labels, endpoint.address(), port.port()));
+                        if (targets.size() >= MAX_SRV_TARGETS) {
+                            break;
+                        }
+                    }
                 }
             }
         }
@@ -200,8 +207,15 @@ ports.removeIf(port -> !matchesPort(queryName, port));
                 : List.of(label, cluster, name.name(), name.namespace().name(), "svc");
     }
 
-/** Prepends labels to a zone. Returns empty if the result is not a domain name: Kubernetes validates each label, but not their total length. */
-static Optional<DomainName> absoluteName(DomainName zone, List<String> labels) {
-try { return Optional.of(DomainName.below(zone, labels.toArray(String[]::new))); } catch (IllegalArgumentException e) { return Optional.empty(); }
-}
+    /**
+     * Prepends labels to a zone. Returns empty if the result is not a domain name: Kubernetes
+     * validates each label, but not their total length.
+     */
+    static Optional<DomainName> absoluteName(DomainName zone, List<String> labels) {
+        try {
+            return Optional.of(DomainName.below(zone, labels.toArray(String[]::new)));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
 }

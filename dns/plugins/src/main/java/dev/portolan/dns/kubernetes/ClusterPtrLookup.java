@@ -61,13 +61,17 @@ record ClusterPtrLookup(ClusterDnsSettings settings, ClusterIndex index) {
             for (Endpoint endpoint : slice.endpoints()) {
                 if (endpoint.address().equals(address)) {
                     String label = endpoint.label(settings.podNames());
-                    List<String> labels = ClusterNameLookup.endpointLabels(service.get(), label, cluster);
-ClusterNameLookup.absoluteName(zone, labels).ifPresent(names::add);
+                    List<String> labels =
+                            ClusterNameLookup.endpointLabels(service.get(), label, cluster);
+                    ClusterNameLookup.absoluteName(zone, labels).ifPresent(names::add);
                 }
             }
         }
         return names.stream().distinct().toList();
     }
 
-    private static List<DomainName> serviceName(DomainName zone, Service service) { List<String> labels = ClusterNameLookup.serviceLabels(service.name()); return ClusterNameLookup.absoluteName(zone, labels).stream().toList(); }
+    private static List<DomainName> serviceName(DomainName zone, Service service) {
+        List<String> labels = ClusterNameLookup.serviceLabels(service.name());
+        return ClusterNameLookup.absoluteName(zone, labels).stream().toList();
+    }
 }

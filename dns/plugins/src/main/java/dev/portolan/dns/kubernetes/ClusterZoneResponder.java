@@ -1,7 +1,5 @@
 package dev.portolan.dns.kubernetes;
 
-import dev.portolan.discovery.service.ServiceName;
-
 import dev.portolan.dns.corefile.ReverseZones;
 import dev.portolan.dns.kubernetes.NameLookupResult.Target;
 import dev.portolan.dns.wire.DomainName;
@@ -130,9 +128,7 @@ public final class ClusterZoneResponder {
         return lookup.isEmptyNonTerminal(labels, settings.isClusterSet(zone));
     }
 
-    
-
-/** Returns the SERVFAIL response that replaces NXDOMAIN until the initial sync completes. */
+    /** Returns the SERVFAIL response that replaces NXDOMAIN until the initial sync completes. */
     public Reply notReady(Query query, DomainName zone) {
         return Reply.negative(source, ResponseCode.SERVFAIL, soa(query, zone))
                 .with(ExtendedError.NOT_READY.option());
@@ -235,13 +231,17 @@ public final class ClusterZoneResponder {
         DomainName suffix = query.name();
         Map<DomainName, ResourceRecord> answers = new LinkedHashMap<>();
         List<ResourceRecord> addresses = new ArrayList<>();
-for (Target server : nameServers().internalTargets()) {
-DomainName name = ClusterNameLookup.absoluteName(suffix, server.labels()).orElse(null);
-if (name != null) {
-answers.putIfAbsent(name, ResourceRecord.name(suffix, RecordType.NS, settings.ttl(), name));
-addresses.add(ResourceRecord.address(name, settings.ttl(), server.address().getAddress()));
-}}
-return answers.isEmpty()
+        for (Target server : nameServers().internalTargets()) {
+            DomainName name = ClusterNameLookup.absoluteName(suffix, server.labels()).orElse(null);
+            if (name != null) {
+                answers.putIfAbsent(
+                        name, ResourceRecord.name(suffix, RecordType.NS, settings.ttl(), name));
+                addresses.add(
+                        ResourceRecord.address(
+                                name, settings.ttl(), server.address().getAddress()));
+            }
+        }
+        return answers.isEmpty()
                 ? noData(query, zone)
                 : positiveAnswer(List.copyOf(answers.values()), addresses);
     }

@@ -1,11 +1,5 @@
 package dev.portolan.dns.kubernetes;
 
-import java.util.HashMap;
-import java.util.Map;
-import dev.portolan.model.resource.Namespace;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.IndexedObject.Endpoint;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
@@ -14,66 +8,99 @@ import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.ResourceRecord;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.service.ServicePort;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * Lists a cluster zone for AXFR: services, their ports, and the endpoints of headless services. Pod
  * records are not transferred.
  */
 record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, DomainName zone) {
-    /** The record count grows with endpoints times ports, and a transfer holds all records in memory. */
-private static final int MAX_RECORDS_PER_NAMESPACE = 500_000;
+    /**
+     * The record count grows with endpoints times ports, and a transfer holds all records in
+     * memory.
+     */
+    private static final int MAX_RECORDS_PER_NAMESPACE = 500_000;
 
-private static final Logger log = LoggerFactory.getLogger(ClusterZoneTransfer.class);
+    private static final Logger log = LoggerFactory.getLogger(ClusterZoneTransfer.class);
 
-/** Returns the records of all exposed services. The caller adds the SOA and NS records. A service with an invalid name or too many records is logged and omitted, so that the others are still transferred. */
-List<ResourceRecord> serviceRecords() {
-List<ResourceRecord> records = new ArrayList<>();
-Map<Namespace, Long> countByNamespace = new HashMap<>();
-for (Service service : index.services(settings.isClusterSet(zone))) {
-Namespace namespace = service.key().namespace();
-long count = countByNamespace.getOrDefault(namespace, 0L) + maxRecordCount(service);
-if (count > MAX_RECORDS_PER_NAMESPACE) {
-logOmitted(service, "its namespace would have " + count + " records");
-continue;
-}
-countByNamespace.put(namespace, count);
-try { records.addAll(recordsOf(service)); } catch (IllegalArgumentException e) { logOmitted(service, String.valueOf(e.getMessage())); }
-}
-return records;
-}
+    /**
+     * Returns the records of all exposed services. The caller adds the SOA and NS records. A
+     * service with an invalid name or too many records is logged and omitted, so that the others
+     * are still transferred.
+     */
+    List<ResourceRecord> serviceRecords() {
+        List<ResourceRecord> records = new ArrayList<>();
+        Map<Namespace, Long> countByNamespace = new HashMap<>();
+        for (Service service : index.services(settings.isClusterSet(zone))) {
+            Namespace namespace = service.key().namespace();
+            long count = countByNamespace.getOrDefault(namespace, 0L) + maxRecordCount(service);
+            if (count > MAX_RECORDS_PER_NAMESPACE) {
+                logOmitted(service, "its namespace would have " + count + " records");
+                continue;
+            }
+            countByNamespace.put(namespace, count);
+            try {
+                records.addAll(recordsOf(service));
+            } catch (IllegalArgumentException e) {
+                logOmitted(service, String.valueOf(e.getMessage()));
+            }
+        }
+        return records;
+    }
 
-private long maxRecordCount(Service service) {
-if (service.reach() != ServiceKind.HEADLESS) { return service.addresses().size() + 2L * service.ports().size(); }
-ServiceName name = service.name();
-List<EndpointSlice> slices = service.isImport() ? index.importedEndpoints(name) : index.endpoints(name);
-return slices.stream().mapToLong(slice -> slice.endpoints().size() * (2L + slice.ports().size())).sum();
-}
+    private long maxRecordCount(Service service) {
+        if (service.reach() != ServiceKind.HEADLESS) {
+            return service.addresses().size() + 2L * service.ports().size();
+        }
+        ServiceName name = service.name();
+        List<EndpointSlice> slices =
+                service.isImport() ? index.importedEndpoints(name) : index.endpoints(name);
+        return slices.stream()
+                .mapToLong(slice -> slice.endpoints().size() * (2L + slice.ports().size()))
+                .sum();
+    }
 
-private static void logOmitted(Service service, String reason) {
-log.warn("event=dns.transfer.service-omitted service={} detail={}", service.name(), reason);
-}
+    private static void logOmitted(Service service, String reason) {
+        log.warn("event=dns.transfer.service-omitted service={} detail={}", service.name(), reason);
+    }
 
-private List<ResourceRecord> recordsOf(Service service) {
-boolean clusterSet = service.isImport();
-var lookup = new ClusterNameLookup(settings, index);
-List<String> labels = ClusterNameLookup.serviceLabels(service.name());
-NameLookupResult result = ClusterQueryName.parse(labels, new ClusterQueryName.NamingScheme(clusterSet, false)).map(queryName -> lookup.find(queryName, clusterSet)).orElse(NameLookupResult.NXDOMAIN);
-List<ResourceRecord> records = new ArrayList<>();
-if (result instanceof NameLookupResult.Alias alias) {
-ExternalNameResolver.target(alias).map(target -> ResourceRecord.name(name(labels), RecordType.CNAME, settings.ttl(), target)).ifPresent(records::add);
-} else if (result instanceof NameLookupResult.Targets) {
-if (service.reach() == ServiceKind.HEADLESS) { addHeadlessService(service.name(), clusterSet, records); } else { addClusterIpService(service, records); }
-}
-return records;
-}
+    private List<ResourceRecord> recordsOf(Service service) {
+        boolean clusterSet = service.isImport();
+        var lookup = new ClusterNameLookup(settings, index);
+        List<String> labels = ClusterNameLookup.serviceLabels(service.name());
+        NameLookupResult result =
+                ClusterQueryName.parse(labels, new ClusterQueryName.NamingScheme(clusterSet, false))
+                        .map(queryName -> lookup.find(queryName, clusterSet))
+                        .orElse(NameLookupResult.NXDOMAIN);
+        List<ResourceRecord> records = new ArrayList<>();
+        if (result instanceof NameLookupResult.Alias alias) {
+            ExternalNameResolver.target(alias)
+                    .map(target ->
+                            ResourceRecord.name(
+                                    name(labels), RecordType.CNAME, settings.ttl(), target))
+                    .ifPresent(records::add);
+        } else if (result instanceof NameLookupResult.Targets) {
+            if (service.reach() == ServiceKind.HEADLESS) {
+                addHeadlessService(service.name(), clusterSet, records);
+            } else {
+                addClusterIpService(service, records);
+            }
+        }
+        return records;
+    }
 
-private void addClusterIpService(Service service, List<ResourceRecord> records) {
+    private void addClusterIpService(Service service, List<ResourceRecord> records) {
         DomainName owner = name(ClusterNameLookup.serviceLabels(service.name()));
         service.addresses().forEach(address -> records.add(address(owner, address)));
         for (ServicePort port : service.ports()) {

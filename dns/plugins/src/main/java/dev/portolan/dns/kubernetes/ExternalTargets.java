@@ -53,7 +53,8 @@ record ExternalTargets(List<Target> targets, List<Host> hosts) {
         List<Target> targets = new ArrayList<>();
         List<Host> hosts = new ArrayList<>();
         for (ServicePort port : service.ports()) {
-            if (ClusterNameLookup.matchesPort(queryName, port) && targets.size() + hosts.size() < ClusterNameLookup.MAX_SRV_TARGETS) {
+            if (ClusterNameLookup.matchesPort(queryName, port)
+                    && targets.size() + hosts.size() < ClusterNameLookup.MAX_SRV_TARGETS) {
                 for (String text : service.outside()) {
                     Optional<InetAddress> address = ClusterIpParser.parse(text);
                     if (address.isPresent()) {

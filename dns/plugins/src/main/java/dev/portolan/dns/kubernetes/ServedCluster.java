@@ -24,8 +24,6 @@ public record ServedCluster(
         return name.closestZone(settings.zones());
     }
 
-    
-
     /**
      * Returns the search domains that the kubelet configures for the client pod, in order. Returns
      * an empty list if the client is not a known pod or the name is outside the served zones.

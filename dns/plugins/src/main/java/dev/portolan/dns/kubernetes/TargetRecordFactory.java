@@ -44,8 +44,10 @@ record TargetRecordFactory(DomainName owner, DomainName zone, int ttlSeconds) {
         Set<Object> seen = new HashSet<>();
         for (Target target : targets) {
             DomainName name = ClusterNameLookup.absoluteName(zone, target.labels()).orElse(null);
-if (name == null || target.port() < 0) { continue; }
-if (seen.add(new NameAndPort(name, target.port()))) {
+            if (name == null || target.port() < 0) {
+                continue;
+            }
+            if (seen.add(new NameAndPort(name, target.port()))) {
                 answers.add(ResourceRecord.srv(owner, ttlSeconds, 0, weight, target.port(), name));
             }
             if (seen.add(new NameAndAddress(name, target.address()))) {

@@ -1,8 +1,5 @@
 package dev.portolan.dns.kubernetes;
 
-import java.util.stream.IntStream;
-import java.util.List;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.discovery.service.ServiceName;
@@ -15,8 +12,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 class ClusterIndexUpdaterTest {
     private static final ServiceName WEB = ServiceName.of("shop", "web");
@@ -67,20 +66,30 @@ class ClusterIndexUpdaterTest {
         assertThat(updater.index().podsWithIp(address)).isEmpty();
     }
 
-    @Test void objectsThatShareAKeyKeepTheirUpdateOrder() {
-updater.onSynced();
-List.of("d", "a", "c", "b", "a").forEach(name -> service(name, "10.0.0.1").publishTo(updater));
+    @Test
+    void objectsThatShareAKeyKeepTheirUpdateOrder() {
+        updater.onSynced();
+        List.of("d", "a", "c", "b", "a")
+                .forEach(name -> service(name, "10.0.0.1").publishTo(updater));
 
-assertThat(updater.index().servicesWithClusterIp(InetAddress.ofLiteral("10.0.0.1"))).extracting(service -> service.key().name()).containsExactly("d", "c", "b", "a");
-}
+        assertThat(updater.index().servicesWithClusterIp(InetAddress.ofLiteral("10.0.0.1")))
+                .extracting(service -> service.key().name())
+                .containsExactly("d", "c", "b", "a");
+    }
 
-@Test void craftedIpv6AddressesDoNotCollide() {
-IntStream hashes = IntStream.range(0, 100).mapToObj(i -> InetAddress.ofLiteral("fd00::%x:0:%x".formatted(i, 100 - i))).map(ip -> new ClusterIndexKey(ClusterIndexKey.IndexType.ENDPOINT_ADDRESS, ip)).mapToInt(ClusterIndexKey::hashCode);
+    @Test
+    void craftedIpv6AddressesDoNotCollide() {
+        IntStream hashes =
+                IntStream.range(0, 100)
+                        .mapToObj(i -> InetAddress.ofLiteral("fd00::%x:0:%x".formatted(i, 100 - i)))
+                        .map(ip ->
+                                new ClusterIndexKey(ClusterIndexKey.IndexType.ENDPOINT_ADDRESS, ip))
+                        .mapToInt(ClusterIndexKey::hashCode);
 
-assertThat(hashes.distinct().count()).isGreaterThan(90);
-}
+        assertThat(hashes.distinct().count()).isGreaterThan(90);
+    }
 
-@ParameterizedTest
+    @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void incrementalUpdatesMatchRebuiltIndex(long seed) {
         var random = new SplittableRandom(seed);

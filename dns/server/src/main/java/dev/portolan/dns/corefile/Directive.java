@@ -44,10 +44,12 @@ public record Directive(CorefileToken name, List<CorefileToken> args, List<Direc
      *
      * @throws CorefileException unless there is exactly one
      */
-    public String singleArg() { return singleToken().text(); }
+    public String singleArg() {
+        return singleToken().text();
+    }
 
-/** Like {@link #singleArg}, but returns the token with its position. */
-public CorefileToken singleToken() {
+    /** Like {@link #singleArg}, but returns the token with its position. */
+    public CorefileToken singleToken() {
         if (args.size() != 1) {
             throw wrongArguments();
         }

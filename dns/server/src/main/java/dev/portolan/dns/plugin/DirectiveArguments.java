@@ -42,9 +42,14 @@ public final class DirectiveArguments {
     }
 
     /** Returns true for an option that is enabled by its presence, and rejects any argument. */
-public static boolean flag(Directive line) { if (!line.args().isEmpty()) { throw line.wrongArguments(); } return true; }
+    public static boolean flag(Directive line) {
+        if (!line.args().isEmpty()) {
+            throw line.wrongArguments();
+        }
+        return true;
+    }
 
-/** Parses an integer from {@code min} to {@code max}, inclusive. */
+    /** Parses an integer from {@code min} to {@code max}, inclusive. */
     public static int integer(CorefileToken token, int min, int max) {
         try {
             int number = Integer.parseInt(token.text());

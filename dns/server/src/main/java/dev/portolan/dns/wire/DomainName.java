@@ -1,13 +1,12 @@
 package dev.portolan.dns.wire;
 
-import java.util.Optional;
-
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An absolute domain name in wire format (RFC 1035 §3.1). Preserves letter case, but comparisons
@@ -137,16 +136,27 @@ public final class DomainName {
     }
 
     /** Returns true if this name is within one of the zones. */
-public boolean isWithinAny(List<DomainName> zones) { for (DomainName zone : zones) { if (isWithin(zone)) { return true; } } return false; }
+    public boolean isWithinAny(List<DomainName> zones) {
+        for (DomainName zone : zones) {
+            if (isWithin(zone)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
-/** Returns the most specific of the zones that contain this name. */
-public Optional<DomainName> closestZone(List<DomainName> zones) {
-DomainName best = null;
-for (DomainName zone : zones) { if ((best == null || zone.length() > best.length()) && isWithin(zone)) { best = zone; } }
-return Optional.ofNullable(best);
-}
+    /** Returns the most specific of the zones that contain this name. */
+    public Optional<DomainName> closestZone(List<DomainName> zones) {
+        DomainName best = null;
+        for (DomainName zone : zones) {
+            if ((best == null || zone.length() > best.length()) && isWithin(zone)) {
+                best = zone;
+            }
+        }
+        return Optional.ofNullable(best);
+    }
 
-/** Returns true if the leftmost label matches {@code label}, which must be in lower case. */
+    /** Returns true if the leftmost label matches {@code label}, which must be in lower case. */
     public boolean hasFirstLabel(String label) {
         if (lower[0] != label.length()) {
             return false;

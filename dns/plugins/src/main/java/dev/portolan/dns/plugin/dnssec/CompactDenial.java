@@ -65,7 +65,7 @@ final class CompactDenial {
 
     private static final int MAX_LABEL_LENGTH = 63;
 
-private CompactDenial() {}
+    private CompactDenial() {}
 
     /** Returns an NSEC record that lists all common types except {@code type}. */
     static ResourceRecord forNoData(DomainName name, int type, DomainName zone, long ttl) {
@@ -90,26 +90,35 @@ private CompactDenial() {}
         try {
             Name owner = new Name(name.toWire());
             Name next = new Name(successor(name).toWire());
-return ResourceRecord.of(new NSECRecord(owner, DClass.IN, ttl, next, types));
+            return ResourceRecord.of(new NSECRecord(owner, DClass.IN, ttl, next, types));
         } catch (IOException e) {
             throw new IllegalStateException("invalid domain name: " + name, e);
         }
     }
 
-/** Returns the next possible name in canonical order (RFC 4471 §3.1.2). With any other next name, an attacker could replay the signed record to deny names that exist. */
-private static DomainName successor(DomainName name) {
-if (name.length() + 2 <= DomainName.MAX_LENGTH) { return DomainName.below(name, "\0"); }
-for (DomainName current = name; !current.isRoot(); current = current.parent()) {
-DomainName parent = current.parent();
-String label = current.labelsBelow(parent).getFirst();
-if (label.length() < MAX_LABEL_LENGTH && current.length() < DomainName.MAX_LENGTH) { return DomainName.below(parent, label + '\0'); }
-for (int i = label.length() - 1; i >= 0; i--) {
-char octet = label.charAt(i);
-if (octet < 0xff) {
-// Canonical order has no upper-case letters, which lie between '@' and '['.
-char next = octet == '@' ? '[' : (char) (octet + 1);
-return DomainName.below(parent, label.substring(0, i) + next);
-}}}
-return DomainName.ROOT;
-}
+    /**
+     * Returns the next possible name in canonical order (RFC 4471 §3.1.2). With any other next
+     * name, an attacker could replay the signed record to deny names that exist.
+     */
+    private static DomainName successor(DomainName name) {
+        if (name.length() + 2 <= DomainName.MAX_LENGTH) {
+            return DomainName.below(name, "\0");
+        }
+        for (DomainName current = name; !current.isRoot(); current = current.parent()) {
+            DomainName parent = current.parent();
+            String label = current.labelsBelow(parent).getFirst();
+            if (label.length() < MAX_LABEL_LENGTH && current.length() < DomainName.MAX_LENGTH) {
+                return DomainName.below(parent, label + '\0');
+            }
+            for (int i = label.length() - 1; i >= 0; i--) {
+                char octet = label.charAt(i);
+                if (octet < 0xff) {
+                    // Canonical order has no upper-case letters, which lie between '@' and '['.
+                    char next = octet == '@' ? '[' : (char) (octet + 1);
+                    return DomainName.below(parent, label.substring(0, i) + next);
+                }
+            }
+        }
+        return DomainName.ROOT;
+    }
 }

@@ -159,9 +159,9 @@ final class DnssecPlugin implements Plugin {
     private List<ResourceRecord> signReferral(
             List<ResourceRecord> authority, SignatureCacheMetrics metrics) {
         if (authority.stream().anyMatch(record -> record.type() == RecordType.RRSIG)) {
-return authority; // a presigned zone supplies its own proof
-}
-List<ResourceRecord> dsRecords =
+            return authority; // a presigned zone supplies its own proof
+        }
+        List<ResourceRecord> dsRecords =
                 authority.stream().filter(record -> record.type() == RecordType.DS).toList();
         ResourceRecord first = authority.getFirst();
         List<ResourceRecord> proof =

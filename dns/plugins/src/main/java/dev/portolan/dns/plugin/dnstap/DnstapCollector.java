@@ -1,10 +1,6 @@
 package dev.portolan.dns.plugin.dnstap;
 
-import java.security.GeneralSecurityException;
-import javax.net.ssl.SSLContext;
-
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import javax.net.ssl.SSLSocketFactory;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,10 +13,13 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 
 /** The address and transport of a process that receives dnstap messages. */
 sealed interface DnstapCollector {
@@ -96,8 +95,7 @@ sealed interface DnstapCollector {
                 plain.setSoTimeout((int) timeout.toMillis());
                 var socket =
                         (SSLSocket)
-                                socketFactory()
-                                        .createSocket(plain, tcp.host(), tcp.port(), true);
+                                socketFactory().createSocket(plain, tcp.host(), tcp.port(), true);
                 if (verifyCertificate) {
                     SSLParameters parameters = socket.getSSLParameters();
                     parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -115,13 +113,23 @@ sealed interface DnstapCollector {
         }
 
         private SSLSocketFactory socketFactory() throws IOException {
-try { SSLContext context = SSLContext.getInstance("TLS");
-context.init(null, verifyCertificate ? null : InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
-return context.getSocketFactory();
-} catch (GeneralSecurityException e) { throw new IOException("cannot set up TLS for " + this, e); }
-}
+            try {
+                SSLContext context = SSLContext.getInstance("TLS");
+                context.init(
+                        null,
+                        verifyCertificate
+                                ? null
+                                : InsecureTrustManagerFactory.INSTANCE.getTrustManagers(),
+                        null);
+                return context.getSocketFactory();
+            } catch (GeneralSecurityException e) {
+                throw new IOException("cannot set up TLS for " + this, e);
+            }
+        }
 
-@Override public String toString() { return tcp.toString().replace("tcp:", "tls:");
+        @Override
+        public String toString() {
+            return tcp.toString().replace("tcp:", "tls:");
         }
     }
 }

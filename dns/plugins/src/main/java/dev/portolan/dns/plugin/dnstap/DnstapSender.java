@@ -111,7 +111,8 @@ final class DnstapSender implements AutoCloseable {
                 send(stream);
                 stream.finish();
             }
-        } catch (IOException | RuntimeException e) { countDropped(batch.size());
+        } catch (IOException | RuntimeException e) {
+            countDropped(batch.size());
             batch.clear();
             if (isReachable && !closing) {
                 log.warn(

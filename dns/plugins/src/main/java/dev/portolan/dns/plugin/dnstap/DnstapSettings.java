@@ -1,7 +1,6 @@
 package dev.portolan.dns.plugin.dnstap;
 
 import dev.portolan.dns.plugin.dnstap.proto.Message;
-
 import dev.portolan.dns.plugin.log.QueryLogFormat;
 
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package dev.portolan.dns.plugin.dnstap;
 
-import dev.portolan.dns.plugin.dnstap.proto.Message;
-
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
 import dev.portolan.dns.plugin.DirectiveArguments;
@@ -9,6 +7,7 @@ import dev.portolan.dns.plugin.LocalHostName;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
+import dev.portolan.dns.plugin.dnstap.proto.Message;
 import dev.portolan.dns.plugin.log.QueryLogFormat;
 
 import java.nio.file.Path;

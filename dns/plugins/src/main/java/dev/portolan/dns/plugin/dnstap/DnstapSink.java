@@ -1,10 +1,9 @@
 package dev.portolan.dns.plugin.dnstap;
 
-import dev.portolan.dns.plugin.dnstap.proto.Message;
-
 import dev.portolan.dns.plugin.DnsExchange;
 import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.dnstap.proto.Message;
 import dev.portolan.dns.wire.Reply;
 
 import io.micrometer.core.instrument.Counter;

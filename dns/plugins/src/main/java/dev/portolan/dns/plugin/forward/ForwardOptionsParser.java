@@ -157,8 +157,6 @@ final class ForwardOptionsParser {
         };
     }
 
-    
-
     private static int parseNumber(Directive line) {
         return DirectiveArguments.integer(line.singleToken(), 0, Integer.MAX_VALUE);
     }

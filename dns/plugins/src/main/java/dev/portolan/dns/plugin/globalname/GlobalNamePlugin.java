@@ -88,8 +88,7 @@ final class GlobalNamePlugin implements Plugin {
     @Override
     public Reply serve(Request request, QueryHandler next) {
         Query query = request.query();
-        Optional<DomainName> zone =
-                query.name().closestZone(settings.zones());
+        Optional<DomainName> zone = query.name().closestZone(settings.zones());
         if (zone.isEmpty()) {
             return next.handle(request);
         }

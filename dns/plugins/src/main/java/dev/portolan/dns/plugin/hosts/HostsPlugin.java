@@ -121,6 +121,4 @@ final class HostsPlugin implements Plugin {
     private static boolean exists(HostsTable table, DomainName name) {
         return !table.ipv4(name).isEmpty() || !table.ipv6(name).isEmpty();
     }
-
-    
 }

@@ -167,8 +167,6 @@ final class KubernetesOptionsParser {
         return true;
     }
 
-    
-
     private static List<String> requireArgs(Directive line) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();

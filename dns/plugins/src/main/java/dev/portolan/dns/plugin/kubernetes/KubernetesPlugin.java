@@ -128,7 +128,7 @@ final class KubernetesPlugin implements Plugin {
     public boolean answersWithoutBlocking(Request request) {
         DomainName name = request.query().name();
         Optional<DomainName> zone = cluster.zoneOf(name);
-return zone.isPresent()
+        return zone.isPresent()
                 && !cluster.settings().fallsThrough(name)
                 && !cluster.feed().index().isExternalName(name, zone.get());
     }

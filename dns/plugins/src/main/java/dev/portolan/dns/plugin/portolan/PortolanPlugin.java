@@ -182,6 +182,4 @@ final class PortolanPlugin implements Plugin {
         }
         return current;
     }
-
-    
 }

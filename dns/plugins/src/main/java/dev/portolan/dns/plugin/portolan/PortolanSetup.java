@@ -139,13 +139,9 @@ public final class PortolanSetup implements PluginSetup {
                         DirectiveArguments.integer(line.args().getLast(), 0, 60_000));
     }
 
-    
-
     private static int parseNumber(Directive line, int min, int max) {
         return DirectiveArguments.integer(line.singleToken(), min, max);
     }
-
-    
 
     private static int parseTtl(Directive line) {
         String word = line.singleArg();

@@ -126,17 +126,25 @@ record ResolvedService(
     }
 
     /** Returns a copy with only the most preferred IPv4 and the most preferred IPv6 targets. */
-ResolvedService limitPerFamily(int maxTargets) {
-if (targets.size() <= maxTargets) { return this; }
-List<Target> best = new ArrayList<>();
-int ipv4 = 0; int ipv6 = 0;
-for (Target target : targets) { int rank = target.address().length() == 4 ? ipv4++ : ipv6++; if (rank < maxTargets) { best.add(target); } }
-return new ResolvedService(name, type, exists, best, ports, exporters);
-}
+    ResolvedService limitPerFamily(int maxTargets) {
+        if (targets.size() <= maxTargets) {
+            return this;
+        }
+        List<Target> best = new ArrayList<>();
+        int ipv4 = 0;
+        int ipv6 = 0;
+        for (Target target : targets) {
+            int rank = target.address().length() == 4 ? ipv4++ : ipv6++;
+            if (rank < maxTargets) {
+                best.add(target);
+            }
+        }
+        return new ResolvedService(name, type, exists, best, ports, exporters);
+    }
 
-/**
- * Applies Lighthouse semantics: a ClusterSetIP service has one address per family and only the ports that
-     * all exporters share, and a service exists even without ready endpoints.
+    /**
+     * Applies Lighthouse semantics: a ClusterSetIP service has one address per family and only the
+     * ports that all exporters share, and a service exists even without ready endpoints.
      */
     ResolvedService forLighthouse() {
         if (type == ImportType.HEADLESS) {

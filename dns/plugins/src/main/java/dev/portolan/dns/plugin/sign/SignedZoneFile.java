@@ -1,9 +1,6 @@
 package dev.portolan.dns.plugin.sign;
 
 import dev.portolan.dns.plugin.PeriodicPluginTask;
-
-import org.xbill.DNS.TextParseException;
-
 import dev.portolan.dns.plugin.dnssec.SigningKey;
 import dev.portolan.dns.wire.DomainName;
 
@@ -14,6 +11,7 @@ import org.xbill.DNS.Master;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.RRSIGRecord;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 import java.io.IOException;
@@ -61,9 +59,9 @@ record SignedZoneFile(
     AutoCloseable start() {
         signIfDue();
         return PeriodicPluginTask.every(CHECK_INTERVAL, "dns-sign", this::signIfDue);
-}
+    }
 
-/** Signs the zone if necessary. A failure is logged and leaves the signed copy unchanged. */
+    /** Signs the zone if necessary. A failure is logged and leaves the signed copy unchanged. */
     void signIfDue() {
         try {
             Optional<String> reason = reasonToSign();
@@ -101,7 +99,10 @@ record SignedZoneFile(
             }
             return Optional.of("the SOA has no signature");
         } catch (NoSuchFileException e) {
-            return Optional.of("there is no signed file"); } catch (TextParseException e) { return Optional.of("the signed file is corrupt: " + e.getMessage()); }
+            return Optional.of("there is no signed file");
+        } catch (TextParseException e) {
+            return Optional.of("the signed file is corrupt: " + e.getMessage());
+        }
     }
 
     private void sign() throws IOException, DNSSEC.DNSSECException {

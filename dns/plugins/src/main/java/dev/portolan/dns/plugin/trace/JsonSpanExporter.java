@@ -17,8 +17,9 @@ import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Exports spans as JSON over HTTP, for the collectors that OpenTelemetry has no exporter for: Datadog and, since version 1.65, Zipkin. A failed batch is dropped, and only the first of consecutive
- * failures is logged.
+ * Exports spans as JSON over HTTP, for the collectors that OpenTelemetry has no exporter for:
+ * Datadog and, since version 1.65, Zipkin. A failed batch is dropped, and only the first of
+ * consecutive failures is logged.
  */
 final class JsonSpanExporter implements SpanExporter {
     private static final Logger log = LoggerFactory.getLogger(JsonSpanExporter.class);

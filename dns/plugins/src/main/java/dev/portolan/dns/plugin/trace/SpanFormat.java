@@ -1,7 +1,5 @@
 package dev.portolan.dns.plugin.trace;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import io.opentelemetry.sdk.trace.data.SpanData;
 
 import java.util.Collection;

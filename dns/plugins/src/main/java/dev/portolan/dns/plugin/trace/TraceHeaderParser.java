@@ -1,25 +1,19 @@
 package dev.portolan.dns.plugin.trace;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Locale;
-import io.vertx.core.http.HttpHeaders;
+import dev.portolan.dns.plugin.Request;
 
 import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.context.propagation.TextMapPropagator;
-import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.extension.trace.propagation.B3Propagator;
 
-import dev.portolan.dns.plugin.Request;
+import org.jspecify.annotations.Nullable;
 
-import io.opentelemetry.api.trace.SpanContext;
-import io.opentelemetry.api.trace.TraceFlags;
-import io.opentelemetry.api.trace.TraceState;
-
+import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Extracts the client's span context from HTTP headers: W3C Trace Context if present, and otherwise
@@ -29,24 +23,30 @@ import java.util.regex.Pattern;
  * @see <a href="https://github.com/openzipkin/b3-propagation">B3</a>
  */
 final class TraceHeaderParser implements TextMapGetter<Request.HttpHeaders> {
-/** The last propagator that finds valid headers wins. */
-private static final TextMapPropagator PROPAGATORS = TextMapPropagator.composite(B3Propagator.injectingMultiHeaders(), W3CTraceContextPropagator.getInstance());
+    /** The last propagator that finds valid headers wins. */
+    private static final TextMapPropagator PROPAGATORS =
+            TextMapPropagator.composite(
+                    B3Propagator.injectingMultiHeaders(), W3CTraceContextPropagator.getInstance());
 
-private TraceHeaderParser() {}
+    private TraceHeaderParser() {}
 
-/** Returns the span context, or empty if the headers are missing or malformed. */
-static Optional<SpanContext> parse(Request.HttpHeaders headers) {
-Context context = PROPAGATORS.extract(Context.root(), headers, new TraceHeaderParser());
-return Optional.of(Span.fromContext(context).getSpanContext()).filter(SpanContext::isValid);
-}
+    /** Returns the span context, or empty if the headers are missing or malformed. */
+    static Optional<SpanContext> parse(Request.HttpHeaders headers) {
+        Context context = PROPAGATORS.extract(Context.root(), headers, new TraceHeaderParser());
+        return Optional.of(Span.fromContext(context).getSpanContext()).filter(SpanContext::isValid);
+    }
 
-@Override public Iterable<String> keys(Request.HttpHeaders headers) { return PROPAGATORS.fields(); }
+    @Override
+    public Iterable<String> keys(Request.HttpHeaders headers) {
+        return PROPAGATORS.fields();
+    }
 
-@Override public @Nullable String get(Request.@Nullable HttpHeaders headers, String key) {
-String name = key.toLowerCase(Locale.ROOT);
-// A B3 client that omits this header leaves the decision to the server, which has
-// already chosen to trace the query.
-String fallback = name.equals("x-b3-sampled") ? "1" : null;
-return headers == null ? null : headers.first(name).orElse(fallback);
-}
+    @Override
+    public @Nullable String get(Request.@Nullable HttpHeaders headers, String key) {
+        String name = key.toLowerCase(Locale.ROOT);
+        // A B3 client that omits this header leaves the decision to the server, which has
+        // already chosen to trace the query.
+        String fallback = name.equals("x-b3-sampled") ? "1" : null;
+        return headers == null ? null : headers.first(name).orElse(fallback);
+    }
 }

@@ -1,7 +1,5 @@
 package dev.portolan.dns.plugin.trace;
 
-import java.util.function.Supplier;
-
 import dev.portolan.dns.plugin.IpLiteral;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
@@ -18,6 +16,7 @@ import io.opentelemetry.context.Scope;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The {@code trace} plugin: samples every Nth query, and records one span for the query and a
@@ -98,8 +97,6 @@ final class TracePlugin implements Plugin {
                             current.startChildSpan(plugin.name()), () -> handler.handle(request));
         };
     }
-
-    
 
     /**
      * Produces a response within a span. On {@link WouldBlockSignal} the query is retried on

@@ -189,6 +189,4 @@ public final class TraceSetup implements PluginSetup {
         }
         throw line.error("datadog analytics rate must be between 0 and 1, not " + text);
     }
-
-    
 }

@@ -1,17 +1,13 @@
 package dev.portolan.dns.plugin.trace;
 
-import zipkin2.Span;
-import zipkin2.Endpoint;
-import zipkin2.codec.SpanBytesEncoder;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
+
+import zipkin2.Endpoint;
+import zipkin2.Span;
+import zipkin2.codec.SpanBytesEncoder;
 
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
@@ -24,20 +20,33 @@ import java.util.concurrent.TimeUnit;
 record ZipkinFormat(String serviceName) implements SpanFormat {
     @Override
     public byte[] encode(Collection<SpanData> spans) {
-return SpanBytesEncoder.JSON_V2.encodeList(spans.stream().map(this::convert).toList());
-}
+        return SpanBytesEncoder.JSON_V2.encodeList(spans.stream().map(this::convert).toList());
+    }
 
-private Span convert(SpanData span) {
-long startMicros = TimeUnit.NANOSECONDS.toMicros(span.getStartEpochNanos());
-long endMicros = TimeUnit.NANOSECONDS.toMicros(span.getEndEpochNanos());
-Span.Builder result = Span.newBuilder().traceId(span.getTraceId()).id(span.getSpanId()).name(span.getName()).timestamp(startMicros)
-.duration(Math.max(1, endMicros - startMicros)) // zero means unknown
-.localEndpoint(Endpoint.newBuilder().serviceName(serviceName).build());
-SpanContext parent = span.getParentSpanContext();
-if (parent.getSpanId().equals(span.getSpanId())) { result.shared(true); } else if (parent.isValid()) { result.parentId(parent.getSpanId()); }
-if (span.getKind() == SpanKind.SERVER) { result.kind(Span.Kind.SERVER); }
-span.getAttributes().forEach((key, value) -> result.putTag(key.getKey(), value.toString()));
-if (span.getStatus().getStatusCode() == StatusCode.ERROR) { result.putTag("error", span.getStatus().getDescription()); }
-return result.build();
-}
+    private Span convert(SpanData span) {
+        long startMicros = TimeUnit.NANOSECONDS.toMicros(span.getStartEpochNanos());
+        long endMicros = TimeUnit.NANOSECONDS.toMicros(span.getEndEpochNanos());
+        Span.Builder result =
+                Span.newBuilder()
+                        .traceId(span.getTraceId())
+                        .id(span.getSpanId())
+                        .name(span.getName())
+                        .timestamp(startMicros)
+                        .duration(Math.max(1, endMicros - startMicros)) // zero means unknown
+                        .localEndpoint(Endpoint.newBuilder().serviceName(serviceName).build());
+        SpanContext parent = span.getParentSpanContext();
+        if (parent.getSpanId().equals(span.getSpanId())) {
+            result.shared(true);
+        } else if (parent.isValid()) {
+            result.parentId(parent.getSpanId());
+        }
+        if (span.getKind() == SpanKind.SERVER) {
+            result.kind(Span.Kind.SERVER);
+        }
+        span.getAttributes().forEach((key, value) -> result.putTag(key.getKey(), value.toString()));
+        if (span.getStatus().getStatusCode() == StatusCode.ERROR) {
+            result.putTag("error", span.getStatus().getDescription());
+        }
+        return result.build();
+    }
 }

@@ -1,7 +1,5 @@
 package dev.portolan.dns.plugin.tsig;
 
-import java.io.IOException;
-
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.QueryHandler;
 import dev.portolan.dns.plugin.Request;
@@ -12,6 +10,7 @@ import dev.portolan.dns.wire.ResponseCode;
 
 import org.xbill.DNS.Rcode;
 
+import java.io.IOException;
 import java.time.InstantSource;
 
 /**
@@ -49,7 +48,12 @@ final class TsigPlugin implements Plugin {
                     : next.handle(request);
         }
         TsigSigner signer;
-try { signer = TsigSigner.verify(query.signed().get(), keys); } catch (IOException e) { return Reply.failure(ResponseCode.FORMERR, name(), "malformed signed query: " + e.getMessage()); }
+        try {
+            signer = TsigSigner.verify(query.signed().get(), keys);
+        } catch (IOException e) {
+            return Reply.failure(
+                    ResponseCode.FORMERR, name(), "malformed signed query: " + e.getMessage());
+        }
         Reply reply =
                 signer.error() == Rcode.NOERROR
                         ? next.handle(request)

@@ -43,21 +43,21 @@ public final class TsigSetup implements PluginSetup {
         TsigSettings.CodeSet types = TsigSettings.CodeSet.NONE;
         TsigSettings.CodeSet opcodes = TsigSettings.CodeSet.NONE;
         Directive directive = input.singleDirective();
-List<DomainName> zones = input.zonesOrBlock(directive.args());
-            for (Directive line : directive.block()) {
-                switch (line.keyword()) {
-                    case "secret" -> {
-                        if (line.args().size() != 2) {
-                            throw line.wrongArguments();
-                        }
-                        addKey(keys, line, line.argValues().get(0), line.argValues().get(1));
+        List<DomainName> zones = input.zonesOrBlock(directive.args());
+        for (Directive line : directive.block()) {
+            switch (line.keyword()) {
+                case "secret" -> {
+                    if (line.args().size() != 2) {
+                        throw line.wrongArguments();
                     }
-                    case "secrets" -> readKeyFile(keys, line, input);
-                    case "require" -> types = parseCodeSet(line, text -> Type.value(text, false));
-                    case "require_opcode" -> opcodes = parseCodeSet(line, Opcode::value);
-                    default -> throw directive.unknownProperty(line);
+                    addKey(keys, line, line.argValues().get(0), line.argValues().get(1));
                 }
+                case "secrets" -> readKeyFile(keys, line, input);
+                case "require" -> types = parseCodeSet(line, text -> Type.value(text, false));
+                case "require_opcode" -> opcodes = parseCodeSet(line, Opcode::value);
+                default -> throw directive.unknownProperty(line);
             }
+        }
         var settings = new TsigSettings(zones, keys, types, opcodes);
         input.context().share(TsigKeys.class, new TsigKeys(keys, input.services().clock()));
         return Optional.of(new TsigPlugin(settings, input.services().clock()));

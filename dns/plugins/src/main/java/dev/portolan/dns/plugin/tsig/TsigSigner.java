@@ -1,23 +1,21 @@
 package dev.portolan.dns.plugin.tsig;
 
-import java.util.List;
-import org.xbill.DNS.WireParseException;
-
-import org.xbill.DNS.Record;
-
 import dev.portolan.dns.wire.MessageSigner;
 import dev.portolan.dns.wire.SignedMessage;
 
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.TSIG;
 import org.xbill.DNS.TSIGRecord;
+import org.xbill.DNS.WireParseException;
 
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -42,21 +40,23 @@ record TsigSigner(
     private static final int ARCOUNT_OFFSET = 10;
 
     /**
- * Verifies a signed query.
- *
- * @throws IOException if the message or its TSIG record is malformed
- */
-static TsigSigner verify(SignedMessage query, TsigKeys keys) throws IOException {
-byte[] bytes = query.toWire();
-var message = new Message(bytes);
-// dnsjava drops the malformed records of a truncated message, and accepts empty ones in
-// an UPDATE.
-List<Record> additional = message.getSection(Section.ADDITIONAL);
-if (additional.isEmpty() || !(additional.getLast() instanceof TSIGRecord record)) { throw new WireParseException("the last record is not a valid TSIG record"); }
-Optional<TSIG> key = keys.find(record.getName(), record.getAlgorithm());
-int error = key.isEmpty() ? Rcode.BADKEY : key.get().verify(message, bytes, null);
-return new TsigSigner(record, false, key, error, message.getHeader().getID(), keys.clock());
-}
+     * Verifies a signed query.
+     *
+     * @throws IOException if the message or its TSIG record is malformed
+     */
+    static TsigSigner verify(SignedMessage query, TsigKeys keys) throws IOException {
+        byte[] bytes = query.toWire();
+        var message = new Message(bytes);
+        // dnsjava drops the malformed records of a truncated message, and accepts empty ones in
+        // an UPDATE.
+        List<Record> additional = message.getSection(Section.ADDITIONAL);
+        if (additional.isEmpty() || !(additional.getLast() instanceof TSIGRecord record)) {
+            throw new WireParseException("the last record is not a valid TSIG record");
+        }
+        Optional<TSIG> key = keys.find(record.getName(), record.getAlgorithm());
+        int error = key.isEmpty() ? Rcode.BADKEY : key.get().verify(message, bytes, null);
+        return new TsigSigner(record, false, key, error, message.getHeader().getID(), keys.clock());
+    }
 
     @Override
     public int maxBytes() {

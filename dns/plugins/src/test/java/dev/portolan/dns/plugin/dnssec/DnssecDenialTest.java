@@ -1,48 +1,75 @@
 package dev.portolan.dns.plugin.dnssec;
 
-import java.util.List;
-import java.io.IOException;
-import dev.portolan.dns.wire.DomainName;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.portolan.dns.wire.ResourceRecord;
-import org.xbill.DNS.DClass;
-import java.util.Optional;
-import java.nio.file.Path;
-import dev.portolan.dns.fixture.PluginUnderTest;
-import org.xbill.DNS.Name;
 
-import org.xbill.DNS.NSECRecord;
-import org.xbill.DNS.Record;
-import org.xbill.DNS.Type;
+import dev.portolan.dns.fixture.PluginUnderTest;
+import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.Reply;
+import dev.portolan.dns.wire.ResourceRecord;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.NSECRecord;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
 class DnssecDenialTest {
-/** A name of 251 bytes, which leaves room for a label of three. */
-private static final String SUFFIX = "p." + ("x".repeat(60) + ".").repeat(4) + "org.";
+    /** A name of 251 bytes, which leaves room for a label of three. */
+    private static final String SUFFIX = "p." + ("x".repeat(60) + ".").repeat(4) + "org.";
 
-@ParameterizedTest
-@CsvSource({"a., \\000.a.p", "ab., ab\\000.p", "abc., abd.p", "abZ., ab{.p", "ab\\@., ab[.p", "a\\255\\255., b.p", "\\255\\255\\255., p\\000"})
-void nextNameIsTheImmediateSuccessor(String prefix, String expected) throws IOException {
-var nsec = (NSECRecord) CompactDenial.forNxDomain(DomainName.parse(prefix + SUFFIX), 30).toRecord();
+    @ParameterizedTest
+    @CsvSource({
+        "a., \\000.a.p",
+        "ab., ab\\000.p",
+        "abc., abd.p",
+        "abZ., ab{.p",
+        "ab\\@., ab[.p",
+        "a\\255\\255., b.p",
+        "\\255\\255\\255., p\\000"
+    })
+    void nextNameIsTheImmediateSuccessor(String prefix, String expected) throws IOException {
+        var nsec =
+                (NSECRecord)
+                        CompactDenial.forNxDomain(DomainName.parse(prefix + SUFFIX), 30).toRecord();
 
-assertThat(nsec.getNext()).isEqualTo(new Name(expected + SUFFIX.substring(1))).isGreaterThan(nsec.getName());
-}
+        assertThat(nsec.getNext())
+                .isEqualTo(new Name(expected + SUFFIX.substring(1)))
+                .isGreaterThan(nsec.getName());
+    }
 
-@Test void presignedReferralGetsNoSecondProof(@TempDir Path directory) throws Exception {
-DnssecKeyFiles.write(directory.resolve("K"), "org.", DnssecKeyFiles.ZSK_FLAGS);
-var plugin = PluginUnderTest.of("dnssec org {\nkey file " + directory.resolve("K") + "\n}");
-List<ResourceRecord> authority = List.of(record(Type.NS, "ns.net."), record(Type.NSEC, "z.org. NS RRSIG NSEC"), record(Type.RRSIG, "NSEC 13 2 30 20300101000000 20200101000000 1 org. AAAA"));
-Query query = Query.of(DomainName.parse("sub.org"), Type.A).withEdns(Optional.of(new Query.Edns(1232, 0, true, List.of())));
-Reply referral = Reply.answer("file", List.of(), List.of()).withSections(List.of(), authority, List.of());
+    @Test
+    void presignedReferralGetsNoSecondProof(@TempDir Path directory) throws Exception {
+        DnssecKeyFiles.write(directory.resolve("K"), "org.", DnssecKeyFiles.ZSK_FLAGS);
+        var plugin = PluginUnderTest.of("dnssec org {\nkey file " + directory.resolve("K") + "\n}");
+        List<ResourceRecord> authority =
+                List.of(
+                        record(Type.NS, "ns.net."),
+                        record(Type.NSEC, "z.org. NS RRSIG NSEC"),
+                        record(
+                                Type.RRSIG,
+                                "NSEC 13 2 30 20300101000000 20200101000000 1 org. AAAA"));
+        Query query =
+                Query.of(DomainName.parse("sub.org"), Type.A)
+                        .withEdns(Optional.of(new Query.Edns(1232, 0, true, List.of())));
+        Reply referral =
+                Reply.answer("file", List.of(), List.of())
+                        .withSections(List.of(), authority, List.of());
 
-assertThat(plugin.query(query, _ -> referral).authority()).isEqualTo(authority);
-}
+        assertThat(plugin.query(query, _ -> referral).authority()).isEqualTo(authority);
+    }
 
-private static ResourceRecord record(int type, String data) throws IOException {
-return ResourceRecord.of(Record.fromString(new Name("sub.org."), type, DClass.IN, 30, data, Name.root));
-}
+    private static ResourceRecord record(int type, String data) throws IOException {
+        return ResourceRecord.of(
+                Record.fromString(new Name("sub.org."), type, DClass.IN, 30, data, Name.root));
+    }
 }

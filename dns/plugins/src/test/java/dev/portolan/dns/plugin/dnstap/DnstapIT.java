@@ -1,21 +1,20 @@
 package dev.portolan.dns.plugin.dnstap;
 
-import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.RecordType;
-import dev.portolan.dns.plugin.DnsExchange;
-import dev.portolan.dns.wire.Query;
-import dev.portolan.dns.fixture.PluginUnderTest;
-import dev.portolan.dns.fixture.DnsTestRequests;
-import dev.portolan.dns.wire.Reply;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
+import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.DnsTools;
+import dev.portolan.dns.fixture.PluginUnderTest;
+import dev.portolan.dns.plugin.DnsExchange;
+import dev.portolan.dns.wire.DomainName;
+import dev.portolan.dns.wire.Query;
+import dev.portolan.dns.wire.RecordType;
+import dev.portolan.dns.wire.Reply;
 import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.fixture.LoopbackPorts;
 
@@ -26,12 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.xbill.DNS.DClass;
-import org.xbill.DNS.Message;
-import org.xbill.DNS.Name;
-import org.xbill.DNS.Record;
-import org.xbill.DNS.SimpleResolver;
-import org.xbill.DNS.Type;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +33,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,19 +131,25 @@ class DnstapIT {
     @Test
     void stalledCollectorDoesNotBlockQueries() throws Exception {
         try (var stalledCollector = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var dnstap = PluginUnderTest.of("dnstap tcp://127.0.0.1:" + stalledCollector.getLocalPort());
-resources.add(dnstap.context().tasks().getFirst().get());
-var exchange = new DnsExchange(DnsTestRequests.of(Query.of(DomainName.ROOT, RecordType.A)), Reply.drop(""), 0, 0, 0);
+            var dnstap =
+                    PluginUnderTest.of("dnstap tcp://127.0.0.1:" + stalledCollector.getLocalPort());
+            resources.add(dnstap.context().tasks().getFirst().get());
+            var exchange =
+                    new DnsExchange(
+                            DnsTestRequests.of(Query.of(DomainName.ROOT, RecordType.A)),
+                            Reply.drop(""),
+                            0,
+                            0,
+                            0);
 
-for (int i = 0; i < 10_050; i++) { dnstap.plugin().observe(exchange); }
+            for (int i = 0; i < 10_050; i++) {
+                dnstap.plugin().observe(exchange);
+            }
 
-assertThat(dnstap.registry().get("portolan_dns_dnstap_dropped").counter().count()).isEqualTo(50);
+            assertThat(dnstap.registry().get("portolan_dns_dnstap_dropped").counter().count())
+                    .isEqualTo(50);
         }
     }
-
-    
-
-    
 
     /**
      * Starts {@code fstrm_capture} and returns its output file, which is complete once {@link

@@ -1,11 +1,9 @@
 package dev.portolan.dns.plugin.globalname;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.dns.fixture.DnsTestRequests;
-import dev.portolan.dns.plugin.PluginServices;
 import dev.portolan.dns.plugin.QueryMetadata;
 import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
@@ -21,16 +19,10 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
-import dev.portolan.model.service.GlobalName;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,7 +143,10 @@ abstract class GlobalNameFixture {
                                                 DomainName.parse("ns1.example.org."),
                                                 List.of(new byte[] {(byte) 192, 0, 2, 53}))),
                                 101,
-                                fallthrough), () -> Optional.of(catalog), ClientLocation.anywhere(), new Random(1));
+                                fallthrough),
+                        () -> Optional.of(catalog),
+                        ClientLocation.anywhere(),
+                        new Random(1));
         var server =
                 new Request.InternalResolver() {
                     @Override
@@ -180,5 +175,4 @@ abstract class GlobalNameFixture {
                 .map(record -> (int) record.dataCopy()[3])
                 .toList();
     }
-
 }

@@ -2,31 +2,19 @@ package dev.portolan.dns.plugin.globalname;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
-import dev.portolan.dns.fixture.DnsTestRequests;
-import dev.portolan.dns.plugin.QueryMetadata;
-import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
-import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
-import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
-import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.service.GlobalName;
 
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

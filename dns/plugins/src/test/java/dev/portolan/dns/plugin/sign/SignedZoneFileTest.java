@@ -125,11 +125,12 @@ class SignedZoneFileTest {
         assertThat(Files.readString(directory.resolve("db.example.org.signed"))).isEqualTo(before);
     }
 
-@Test void replacesCorruptSignedCopy() throws IOException {
-Files.writeString(file.target(), "@ IN SOA broken");
+    @Test
+    void replacesCorruptSignedCopy() throws IOException {
+        Files.writeString(file.target(), "@ IN SOA broken");
 
-file.signIfDue();
+        file.signIfDue();
 
-assertThat(file.target()).content().contains("RRSIG");
-}
+        assertThat(file.target()).content().contains("RRSIG");
+    }
 }

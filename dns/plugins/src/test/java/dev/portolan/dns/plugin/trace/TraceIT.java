@@ -143,7 +143,11 @@ class TraceIT {
     void exportsToDatadogGroupedByTrace() throws Exception {
         withServer(
                 ".:0",
-                "trace datadog %s {\ndatadog_analytics_rate 0.5\nzipkin_max_batch_interval 1h\n}\nwhoami",
+                "trace datadog %s {\n"
+                        + "datadog_analytics_rate 0.5\n"
+                        + "zipkin_max_batch_interval 1h\n"
+                        + "}\n"
+                        + "whoami",
                 port -> {
                     DnsTools.dig(port, "www.example.org");
                     DnsTools.dig(port, "www.example.org", "AAAA");
@@ -169,7 +173,10 @@ class TraceIT {
 
     @Test
     void exportsOverOtlp() throws Exception {
-        withServer(".:0", "trace otlp %s {\nzipkin_max_batch_interval 1h\n}\nwhoami", port -> DnsTools.dig(port, "www.example.org"));
+        withServer(
+                ".:0",
+                "trace otlp %s {\nzipkin_max_batch_interval 1h\n}\nwhoami",
+                port -> DnsTools.dig(port, "www.example.org"));
 
         assertThat(collector.requests())
                 .singleElement()
