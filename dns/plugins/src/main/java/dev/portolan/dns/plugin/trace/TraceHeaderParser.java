@@ -22,7 +22,7 @@ import java.util.Optional;
  * @see <a href="https://www.w3.org/TR/trace-context/">Trace Context</a>
  * @see <a href="https://github.com/openzipkin/b3-propagation">B3</a>
  */
-final class TraceHeaderParser implements TextMapGetter<Request.HttpHeaders> {
+final class TraceHeaderParser  {
     /** The last propagator that finds valid headers wins. */
     private static final TextMapPropagator PROPAGATORS =
             TextMapPropagator.composite(
@@ -32,17 +32,11 @@ final class TraceHeaderParser implements TextMapGetter<Request.HttpHeaders> {
 
     /** Returns the span context, or empty if the headers are missing or malformed. */
     static Optional<SpanContext> parse(Request.HttpHeaders headers) {
-        Context context = PROPAGATORS.extract(Context.root(), headers, new TraceHeaderParser());
+        Context context = PROPAGATORS.extract(Context.root(), headers, TraceHeaderParser::header);
         return Optional.of(Span.fromContext(context).getSpanContext()).filter(SpanContext::isValid);
     }
 
-    @Override
-    public Iterable<String> keys(Request.HttpHeaders headers) {
-        return PROPAGATORS.fields();
-    }
-
-    @Override
-    public @Nullable String get(Request.@Nullable HttpHeaders headers, String key) {
+    private static @Nullable String header(Request.@Nullable HttpHeaders headers, String key) {
         String name = key.toLowerCase(Locale.ROOT);
         // A B3 client that omits this header leaves the decision to the server, which has
         // already chosen to trace the query.
