@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.portolan;
 
+import java.util.LinkedHashMap;
+
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.routing.ExporterSelector;
@@ -28,7 +30,7 @@ import java.util.random.RandomGenerator;
  * specification of KEP-1645 (version 1.0.0), and CoreDNS where that is silent.
  *
  * <p>An answer depends only on the catalog and the client's location, except during slow start and
- * with {@code policy room}. Then each query draws a random <i>turn</i> from 0 to 9, which splits
+ * with {@code policy room}. Then each query draws a random <i>slot</i> from 0 to 9, which splits
  * traffic between member clusters. The records of a service are cached until it changes.
  *
  * <pre>
@@ -142,7 +144,7 @@ final class ClusterSetResolver {
 
     Reply answer(Query query, DomainName zone, ClientLocation client) {
         if (PortolanPluginSettings.isReverse(zone)) {
-            return answerReverse(query, zone, client);
+            return new ReverseZoneResolver(settings, catalog, replies).answer(query, zone, client);
         }
         List<String> labels = query.name().labelsBelow(zone).reversed();
         int type = query.type();
@@ -242,18 +244,18 @@ final class ClusterSetResolver {
         if (!labels.getFirst().equals("svc") || selection.isEmpty()) {
             return replies.nxDomain(query, zone);
         }
-        int turn = isRandomized() ? random.nextInt(RoutingPreference.LAST_SLOT + 1) : 0;
+        int slot = isRandomized() ? random.nextInt(RoutingPreference.LAST_SLOT + 1) : 0;
         Optional<ResolvedService> records =
                 selection.get().spansAllMembers()
                         ? cache.getOrCompute(
                                 name,
                                 client,
-                                turn,
+                                slot,
                                 catalog,
                                 () ->
-                                        resolveRecords(name, client, turn)
+                                        resolveRecords(name, client, slot)
                                                 .map(ResolvedService::withoutExporters))
-                        : resolveRecords(name, client, turn);
+                        : resolveRecords(name, client, slot);
         if (records.isEmpty()) {
             return replies.nxDomain(query, zone);
         }
@@ -294,8 +296,8 @@ final class ClusterSetResolver {
                 : filtered;
     }
 
-    Optional<ResolvedService> resolveRecords(ServiceName name, ClientLocation client, int turn) {
-        return catalog.resolve(name, client, preference(turn))
+    Optional<ResolvedService> resolveRecords(ServiceName name, ClientLocation client, int slot) {
+        return catalog.resolve(name, client, preference(slot))
                 .map(answer -> ResolvedService.of(answer, settings.servesEndpoints()))
                 .map(records ->
                         settings.schema() == NamingSchema.LIGHTHOUSE
@@ -304,9 +306,9 @@ final class ClusterSetResolver {
                 .map(records -> records.limitPerFamily(settings.answerOptions().maxAnswers()));
     }
 
-    private RoutingPreference preference(int turn) {
+    private RoutingPreference preference(int slot) {
         return new RoutingPreference(
-                settings.answerOptions().spillPercent(), turn, settings.answerOptions().policy());
+                settings.answerOptions().spillPercent(), slot, settings.answerOptions().policy());
     }
 
     private Reply answerAddresses(Query query, DomainName zone, ResolvedService records) {
@@ -333,7 +335,7 @@ final class ClusterSetResolver {
                         records.name().namespace().name(),
                         "svc");
         int weight = srvWeight(records);
-        var answers = new java.util.LinkedHashMap<String, ResourceRecord>();
+        var answers = new LinkedHashMap<String, ResourceRecord>();
         List<ResourceRecord> additional = new ArrayList<>();
         int maxTargets = MAX_SRV_RECORDS / Math.max(1, records.ports().size());
         for (ResolvedService.Target target : records.limit(Math.max(1, maxTargets)).targets()) {
@@ -370,41 +372,7 @@ final class ClusterSetResolver {
         return Math.max(1, 100 / Math.max(1, count));
     }
 
-    private Reply answerReverse(Query query, DomainName zone, ClientLocation client) {
-        Optional<byte[]> address = ReverseZones.addressOf(query.name());
-        if (address.isEmpty()) {
-            return query.name().equals(zone)
-                    ? replies.noData(query, zone)
-                    : replies.nxDomain(query, zone);
-        }
-        List<ServiceCatalog.PtrTarget> pointers = catalog.reverseLookup(address.get(), client);
-        if (pointers.isEmpty()) {
-            return replies.nxDomain(query, zone);
-        }
-        if (query.type() != RecordType.PTR) {
-            return replies.noData(query, zone);
-        }
-        List<ResourceRecord> answers = new ArrayList<>();
-        for (ServiceCatalog.PtrTarget ptrTarget : pointers) {
-            answers.add(
-                    ResourceRecord.name(
-                            query.name(),
-                            RecordType.PTR,
-                            settings.ttlSeconds(),
-                            ptrTarget(ptrTarget)));
-        }
-        return replies.answer(answers, List.of());
-    }
+    
 
-    private DomainName ptrTarget(ServiceCatalog.PtrTarget ptrTarget) {
-        ServiceName name = ptrTarget.service();
-        DomainName service =
-                DomainName.below(
-                        settings.primaryZone(), name.name(), name.namespace().name(), "svc");
-        if (ptrTarget.endpoint().isEmpty()) {
-            return service;
-        }
-        ClusterEndpoint endpoint = ptrTarget.endpoint().get();
-        return DomainName.below(service, endpoint.label(), endpoint.cluster().value());
-    }
+    
 }
