@@ -1,16 +1,15 @@
 package dev.portolan.dns.kubernetes;
 
-import io.vavr.collection.HashMap;
-
-import dev.portolan.dns.wire.DomainName;
-
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.kubernetes.ClusterIndexKey.IndexType;
 import dev.portolan.dns.kubernetes.IndexedObject.EndpointSlice;
 import dev.portolan.dns.kubernetes.IndexedObject.Pod;
 import dev.portolan.dns.kubernetes.IndexedObject.Service;
 import dev.portolan.dns.kubernetes.IndexedObject.ServiceKind;
+import dev.portolan.dns.wire.DomainName;
 import dev.portolan.model.resource.ResourceKey;
+
+import io.vavr.collection.HashMap;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -28,15 +27,17 @@ public final class ClusterIndex {
     private final HashMap<ResourceKey, IndexBucket.Entry> objects;
     private final HashMap<ClusterIndexKey, IndexBucket> byIndexKey;
     private final long nextSequence;
-private final long serial;
+    private final long serial;
 
     private ClusterIndex(
             HashMap<ResourceKey, IndexBucket.Entry> objects,
             HashMap<ClusterIndexKey, IndexBucket> byIndexKey,
-            long nextSequence, long serial) {
+            long nextSequence,
+            long serial) {
         this.objects = objects;
         this.byIndexKey = byIndexKey;
-        this.nextSequence = nextSequence; this.serial = serial;
+        this.nextSequence = nextSequence;
+        this.serial = serial;
     }
 
     /** Returns a copy with the object added, replacing any object with the same key. */
@@ -44,21 +45,29 @@ private final long serial;
         ClusterIndex base = without(object.key());
         HashMap<ClusterIndexKey, IndexBucket> updated = base.byIndexKey;
         var entry = new IndexBucket.Entry(nextSequence, object);
-for (ClusterIndexKey indexKey : object.indexKeys()) { IndexBucket bucket = updated.get(indexKey).getOrNull(); updated = updated.put(indexKey, bucket == null ? entry : bucket.with(entry)); }
-return new ClusterIndex(base.objects.put(object.key(), entry), updated, nextSequence + 1, serial);
-}
+        for (ClusterIndexKey indexKey : object.indexKeys()) {
+            IndexBucket bucket = updated.get(indexKey).getOrNull();
+            updated = updated.put(indexKey, bucket == null ? entry : bucket.with(entry));
+        }
+        return new ClusterIndex(
+                base.objects.put(object.key(), entry), updated, nextSequence + 1, serial);
+    }
 
-public ClusterIndex without(ResourceKey key) {
-IndexBucket.Entry old = objects.get(key).getOrNull();
-if (old == null) {
+    public ClusterIndex without(ResourceKey key) {
+        IndexBucket.Entry old = objects.get(key).getOrNull();
+        if (old == null) {
             return this;
         }
         HashMap<ClusterIndexKey, IndexBucket> updated = byIndexKey;
         for (ClusterIndexKey indexKey : old.object().indexKeys()) {
-Optional<IndexBucket> remaining = updated.get(indexKey).toJavaOptional().flatMap(bucket -> bucket.without(old));
-updated = remaining.isEmpty() ? updated.remove(indexKey) : updated.put(indexKey, remaining.get());
-}
-return new ClusterIndex(objects.remove(key), updated, nextSequence, serial);
+            Optional<IndexBucket> remaining =
+                    updated.get(indexKey).toJavaOptional().flatMap(bucket -> bucket.without(old));
+            updated =
+                    remaining.isEmpty()
+                            ? updated.remove(indexKey)
+                            : updated.put(indexKey, remaining.get());
+        }
+        return new ClusterIndex(objects.remove(key), updated, nextSequence, serial);
     }
 
     /**
@@ -84,16 +93,22 @@ return new ClusterIndex(objects.remove(key), updated, nextSequence, serial);
     }
 
     /** Returns true if a name in the zone belongs to an ExternalName service. */
-public boolean isExternalName(DomainName name, DomainName zone) {
-if (!byIndexKey.containsKey(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, ""))) { return false; }
-List<String> labels = name.labelsBelow(zone);
-return labels.size() == 3 && service(ServiceName.of(labels.get(1), labels.get(0))).filter(service -> !service.externalName().isEmpty()).isPresent();
-}
+    public boolean isExternalName(DomainName name, DomainName zone) {
+        if (!byIndexKey.containsKey(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, ""))) {
+            return false;
+        }
+        List<String> labels = name.labelsBelow(zone);
+        return labels.size() == 3
+                && service(ServiceName.of(labels.get(1), labels.get(0)))
+                        .filter(service -> !service.externalName().isEmpty())
+                        .isPresent();
+    }
 
     /** Returns all ServiceImports if {@code imported} is true, otherwise all Services. */
     List<Service> services(boolean imported) {
         List<Service> services = new ArrayList<>();
-        objects.forEach((_, entry) -> { if (entry.object() instanceof Service service && service.isImport() == imported) {
+        objects.forEach((_, entry) -> {
+            if (entry.object() instanceof Service service && service.isImport() == imported) {
                 services.add(service);
             }
         });
@@ -144,6 +159,6 @@ return labels.size() == 3 && service(ServiceName.of(labels.get(1), labels.get(0)
     private <T extends IndexedObject> List<T> findAll(
             Class<T> type, IndexType indexType, Object value) {
         IndexBucket bucket = byIndexKey.get(new ClusterIndexKey(indexType, value)).getOrNull();
-return bucket == null ? List.of() : bucket.objects(type);
-}
+        return bucket == null ? List.of() : bucket.objects(type);
+    }
 }

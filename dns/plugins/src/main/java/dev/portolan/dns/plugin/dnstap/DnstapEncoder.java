@@ -63,10 +63,11 @@ final class DnstapEncoder {
     private void encodeResponse(DnstapEvent event, Reply reply, Message.Type type, Output output)
             throws IOException {
         Query query = event.query();
+        Instant end = event.end();
         Message.Builder message =
                 newMessage(event, type)
-                        .setResponseTimeSec(event.end().getEpochSecond())
-                        .setResponseTimeNsec(event.end().getNano());
+                        .setResponseTimeSec(end.getEpochSecond())
+                        .setResponseTimeNsec(end.getNano());
         if (!settings.full()) {
             output.write(envelope(event, message));
             return;

@@ -1,15 +1,11 @@
 package dev.portolan.dns.plugin.portolan;
 
-import java.util.LinkedHashMap;
-
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
 import dev.portolan.discovery.routing.ExporterSelector;
 import dev.portolan.discovery.routing.RoutingPreference;
-import dev.portolan.discovery.service.ClusterEndpoint;
 import dev.portolan.discovery.service.ImportedService;
 import dev.portolan.discovery.service.ServiceName;
-import dev.portolan.dns.corefile.ReverseZones;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
@@ -20,6 +16,7 @@ import dev.portolan.dns.zone.AnswerRules;
 import dev.portolan.model.service.ServicePort;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -371,8 +368,4 @@ final class ClusterSetResolver {
         int count = records.targets().size() * Math.max(1, records.ports().size());
         return Math.max(1, 100 / Math.max(1, count));
     }
-
-    
-
-    
 }

@@ -1,14 +1,8 @@
 package dev.portolan.dns.plugin.portolan;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-
 import dev.portolan.discovery.catalog.ServiceCatalog;
 import dev.portolan.discovery.client.ClientLocation;
-import dev.portolan.discovery.routing.ExporterSelector;
-import dev.portolan.discovery.routing.RoutingPreference;
 import dev.portolan.discovery.service.ClusterEndpoint;
-import dev.portolan.discovery.service.ImportedService;
 import dev.portolan.discovery.service.ServiceName;
 import dev.portolan.dns.corefile.ReverseZones;
 import dev.portolan.dns.wire.DomainName;
@@ -16,20 +10,20 @@ import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
-import dev.portolan.dns.wire.ResponseCode;
-import dev.portolan.dns.zone.AnswerRules;
-import dev.portolan.model.service.ServicePort;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.random.RandomGenerator;
 
 /** Answers PTR queries for the addresses of cluster set services and their endpoints. */
-record ReverseZoneResolver(PortolanPluginSettings settings, ServiceCatalog catalog, ClusterSetReplies replies) {
-private static final Logger log = LoggerFactory.getLogger(ReverseZoneResolver.class);
+record ReverseZoneResolver(
+        PortolanPluginSettings settings, ServiceCatalog catalog, ClusterSetReplies replies) {
+    private static final Logger log = LoggerFactory.getLogger(ReverseZoneResolver.class);
 
-Reply answer(Query query, DomainName zone, ClientLocation client) {
+    Reply answer(Query query, DomainName zone, ClientLocation client) {
         Optional<byte[]> address = ReverseZones.addressOf(query.name());
         if (address.isEmpty()) {
             return query.name().equals(zone)
@@ -45,19 +39,22 @@ Reply answer(Query query, DomainName zone, ClientLocation client) {
         }
         List<ResourceRecord> answers = new ArrayList<>();
         for (ServiceCatalog.PtrTarget ptrTarget : pointers) {
-            try { answers.add(
-                    ResourceRecord.name(
-                            query.name(),
-                            RecordType.PTR,
-                            settings.ttlSeconds(),
-                            ptrTarget(ptrTarget))); } catch (IllegalArgumentException e) {
-// One overlong name must not hide the other names of the address.
-log.debug("event=dns.ptr.name-omitted detail={}", e.getMessage()); }
+            try {
+                answers.add(
+                        ResourceRecord.name(
+                                query.name(),
+                                RecordType.PTR,
+                                settings.ttlSeconds(),
+                                ptrTarget(ptrTarget)));
+            } catch (IllegalArgumentException e) {
+                // One overlong name must not hide the other names of the address.
+                log.debug("event=dns.ptr.name-omitted detail={}", e.getMessage());
+            }
         }
         return answers.isEmpty() ? replies.noData(query, zone) : replies.answer(answers, List.of());
     }
 
-private DomainName ptrTarget(ServiceCatalog.PtrTarget ptrTarget) {
+    private DomainName ptrTarget(ServiceCatalog.PtrTarget ptrTarget) {
         ServiceName name = ptrTarget.service();
         DomainName service =
                 DomainName.below(
@@ -67,4 +64,5 @@ private DomainName ptrTarget(ServiceCatalog.PtrTarget ptrTarget) {
         }
         ClusterEndpoint endpoint = ptrTarget.endpoint().get();
         return DomainName.below(service, endpoint.label(), endpoint.cluster().value());
-    }}
+    }
+}

@@ -6,7 +6,6 @@ import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
-import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.context.propagation.TextMapPropagator;
 import io.opentelemetry.extension.trace.propagation.B3Propagator;
 
@@ -22,7 +21,7 @@ import java.util.Optional;
  * @see <a href="https://www.w3.org/TR/trace-context/">Trace Context</a>
  * @see <a href="https://github.com/openzipkin/b3-propagation">B3</a>
  */
-final class TraceHeaderParser  {
+final class TraceHeaderParser {
     /** The last propagator that finds valid headers wins. */
     private static final TextMapPropagator PROPAGATORS =
             TextMapPropagator.composite(
