@@ -33,13 +33,13 @@ import java.util.stream.Collectors;
  */
 public final class DnsServer implements AutoCloseable {
     private final CorefileServer server;
-    private final CatalogInformer feed;
+    private final CatalogInformer informer;
     private final Optional<CorefileReloader> reloader;
 
     private DnsServer(
-            CorefileServer server, CatalogInformer feed, Optional<CorefileReloader> reloader) {
+            CorefileServer server, CatalogInformer informer, Optional<CorefileReloader> reloader) {
         this.server = server;
-        this.feed = feed;
+        this.informer = informer;
         this.reloader = reloader;
     }
 
@@ -88,22 +88,22 @@ public final class DnsServer implements AutoCloseable {
             InstantSource clock,
             RandomGenerator random)
             throws IOException {
-        CatalogInformer feed = CatalogInformer.start(objects, options.slowStart(), clock);
+        CatalogInformer informer = CatalogInformer.start(objects, options.slowStart(), clock);
         try {
             CorefileServer server =
                     CorefileServer.start(
                             corefile,
                             BuiltInDnsPlugins.ordered(
-                                    feed, options.externalClientLocation(), clusters),
+                                    informer, options.externalClientLocation(), clusters),
                             new PluginServices(registry, clock, random),
                             options.dnsPort(),
                             options.host(),
                             options.udp());
-            registerGauges(registry, feed, server);
+            registerGauges(registry, informer, server);
             return new DnsServer(
-                    server, feed, CorefileReloader.start(corefile, server, registry, random));
+                    server, informer, CorefileReloader.start(corefile, server, registry, random));
         } catch (IOException | RuntimeException e) {
-            feed.close();
+            informer.close();
             throw e;
         }
     }
@@ -162,7 +162,7 @@ public final class DnsServer implements AutoCloseable {
 
     /** Returns the service catalog in use, to explain answers or to check this node's revision. */
     public CatalogSource catalog() {
-        return feed;
+        return informer;
     }
 
     /**
@@ -183,22 +183,22 @@ public final class DnsServer implements AutoCloseable {
     public void close() {
         reloader.ifPresent(CorefileReloader::close);
         server.close();
-        feed.close();
+        informer.close();
     }
 
     private static void registerGauges(
-            PrometheusMeterRegistry registry, CatalogInformer feed, CorefileServer server) {
-        Gauge.builder("portolan_dns_catalog_revision", feed, DnsServer::revision)
+            PrometheusMeterRegistry registry, CatalogInformer informer, CorefileServer server) {
+        Gauge.builder("portolan_dns_catalog_revision", informer, DnsServer::revision)
                 .description("Revision of the service catalog in use.")
                 .register(registry);
-        Gauge.builder("portolan_dns_catalog_services", feed, DnsServer::serviceCount)
+        Gauge.builder("portolan_dns_catalog_services", informer, DnsServer::serviceCount)
                 .description("Number of exported services in the service catalog.")
                 .register(registry);
         Gauge.builder(
                         "portolan_dns_catalog_stale_seconds",
                         () ->
                                 server.context().isFederated()
-                                        ? feed.staleness().toMillis() / 1000.0
+                                        ? informer.staleness().toMillis() / 1000.0
                                         : 0)
                 .description(
                         "Time since a quorum last confirmed the service catalog; 0 if it is current"
@@ -206,11 +206,11 @@ public final class DnsServer implements AutoCloseable {
                 .register(registry);
     }
 
-    private static double revision(CatalogInformer feed) {
-        return feed.current().map(catalog -> (double) catalog.revision().value()).orElse(0.0);
+    private static double revision(CatalogInformer informer) {
+        return informer.current().map(catalog -> (double) catalog.revision().value()).orElse(0.0);
     }
 
-    private static double serviceCount(CatalogInformer feed) {
-        return feed.current().map(catalog -> (double) catalog.size()).orElse(0.0);
+    private static double serviceCount(CatalogInformer informer) {
+        return informer.current().map(catalog -> (double) catalog.size()).orElse(0.0);
     }
 }

@@ -12,8 +12,8 @@ import java.util.Set;
  *
  * @param zones the served zones; reverse zones get PTR records
  * @param clusterSetZones the subset of the zones that serves ServiceImports (KEP-1645)
- * @param podNames whether an endpoint without a hostname is named after its pod
- * @param ignoreEmpty whether a ClusterIP service without ready endpoints gets NXDOMAIN
+ * @param usePodNames whether an endpoint without a hostname is named after its pod
+ * @param ignoreEmptyServices whether a ClusterIP service without ready endpoints gets NXDOMAIN
  * @param zonal whether a query can select endpoints by topology zone
  * @param namespaces the exposed namespaces, or empty for all
  * @param fallthrough the zones in which unknown names go to the next plugin, if configured
@@ -21,10 +21,10 @@ import java.util.Set;
 public record ClusterDnsSettings(
         List<DomainName> zones,
         List<DomainName> clusterSetZones,
-        int ttl,
+        int ttlSeconds,
         PodMode pods,
-        boolean podNames,
-        boolean ignoreEmpty,
+        boolean usePodNames,
+        boolean ignoreEmptyServices,
         boolean zonal,
         Set<String> namespaces,
         Optional<List<DomainName>> fallthrough) {

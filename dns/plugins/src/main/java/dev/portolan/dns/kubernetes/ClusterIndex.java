@@ -89,7 +89,7 @@ public final class ClusterIndex {
 
     /** Returns true if the local Service exists and is headless. */
     public boolean isHeadless(ServiceName name) {
-        return service(name).filter(service -> service.reach() == ServiceKind.HEADLESS).isPresent();
+        return service(name).filter(service -> service.kind() == ServiceKind.HEADLESS).isPresent();
     }
 
     /** Returns true if a name in the zone belongs to an ExternalName service. */

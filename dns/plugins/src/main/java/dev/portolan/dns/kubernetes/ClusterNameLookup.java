@@ -88,11 +88,11 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
             return NameLookupResult.NXDOMAIN;
         }
         Service service = found.get();
-        return switch (service.reach()) {
+        return switch (service.kind()) {
             case EXTERNAL_NAME -> findExternalName(queryName, service);
             case HEADLESS -> findEndpoints(queryName, name, clusterSet);
             case CLUSTER_IP -> {
-                if (settings.ignoreEmpty() && hasNoEndpoints(slices(name, clusterSet))) {
+                if (settings.ignoreEmptyServices() && hasNoEndpoints(slices(name, clusterSet))) {
                     yield NameLookupResult.NXDOMAIN;
                 }
                 if (!queryName.endpoint().isEmpty()) {
@@ -146,7 +146,7 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
             List<ServicePort> ports = new ArrayList<>(slice.ports());
             ports.removeIf(port -> !matchesPort(queryName, port));
             for (Endpoint endpoint : slice.endpoints()) {
-                String label = endpoint.label(settings.podNames());
+                String label = endpoint.label(settings.usePodNames());
                 if (matchesEndpoint(queryName, label, cluster)) {
                     List<String> labels = endpointLabels(name, label, cluster);
                     List<Target> targets =

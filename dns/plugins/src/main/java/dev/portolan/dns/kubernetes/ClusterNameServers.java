@@ -37,13 +37,13 @@ record ClusterNameServers(
 
     private void addInternalTargets(Service service, EndpointSlice slice, List<Target> servers) {
         ServiceName name = service.name();
-        if (service.reach() != ServiceKind.HEADLESS) {
+        if (service.kind() != ServiceKind.HEADLESS) {
             List<String> labels = ClusterNameLookup.serviceLabels(name);
             service.addresses().forEach(ip -> servers.add(new Target(labels, ip, 0)));
             return;
         }
         for (Endpoint endpoint : slice.endpoints()) {
-            String label = endpoint.label(settings.podNames());
+            String label = endpoint.label(settings.usePodNames());
             List<String> labels = ClusterNameLookup.endpointLabels(name, label, "");
             servers.add(new Target(labels, endpoint.address(), 0));
         }
@@ -55,7 +55,7 @@ record ClusterNameServers(
         for (InetAddress address : localAddresses) {
             for (EndpointSlice slice : index.slicesWithIp(address)) {
                 slice.service().flatMap(index::service).stream()
-                        .flatMap(service -> service.outside().stream())
+                        .flatMap(service -> service.externalAddresses().stream())
                         .forEach(text -> ClusterIpParser.parse(text).ifPresent(servers::add));
             }
         }

@@ -53,14 +53,14 @@ record ClusterPtrLookup(ClusterDnsSettings settings, ClusterIndex index) {
             InetAddress address, DomainName zone, boolean clusterSet) {
         List<DomainName> names = new ArrayList<>();
         for (EndpointSlice slice : index.slicesWithIp(address)) {
-            var service = clusterSet ? slice.imported() : slice.service();
+            var service = clusterSet ? slice.serviceImport() : slice.service();
             if (service.isEmpty() || !settings.exposes(service.get().namespace().name())) {
                 continue;
             }
             String cluster = clusterSet ? slice.cluster() : "";
             for (Endpoint endpoint : slice.endpoints()) {
                 if (endpoint.address().equals(address)) {
-                    String label = endpoint.label(settings.podNames());
+                    String label = endpoint.label(settings.usePodNames());
                     List<String> labels =
                             ClusterNameLookup.endpointLabels(service.get(), label, cluster);
                     ClusterNameLookup.absoluteName(zone, labels).ifPresent(names::add);

@@ -168,7 +168,8 @@ public final class ClusterZoneResponder {
         int type = query.type();
         if (type == RecordType.CNAME) {
             return ExternalNameResolver.target(alias)
-                    .map(target -> ResourceRecord.name(query.name(), type, settings.ttl(), target))
+                    .map(target ->
+                            ResourceRecord.name(query.name(), type, settings.ttlSeconds(), target))
                     .map(record -> positiveAnswer(List.of(record), List.of()))
                     .orElseGet(() -> noData(query, zone));
         }
@@ -214,7 +215,7 @@ public final class ClusterZoneResponder {
                                             ResourceRecord.name(
                                                     query.name(),
                                                     RecordType.PTR,
-                                                    settings.ttl(),
+                                                    settings.ttlSeconds(),
                                                     target))
                                     .toList();
         } catch (UnknownHostException e) {
@@ -235,10 +236,11 @@ public final class ClusterZoneResponder {
             DomainName name = ClusterNameLookup.absoluteName(suffix, server.labels()).orElse(null);
             if (name != null) {
                 answers.putIfAbsent(
-                        name, ResourceRecord.name(suffix, RecordType.NS, settings.ttl(), name));
+                        name,
+                        ResourceRecord.name(suffix, RecordType.NS, settings.ttlSeconds(), name));
                 addresses.add(
                         ResourceRecord.address(
-                                name, settings.ttl(), server.address().getAddress()));
+                                name, settings.ttlSeconds(), server.address().getAddress()));
             }
         }
         return answers.isEmpty()
@@ -247,7 +249,7 @@ public final class ClusterZoneResponder {
     }
 
     private TargetRecordFactory recordFactory(DomainName owner, DomainName zone) {
-        return new TargetRecordFactory(owner, owner.suffixLike(zone), settings.ttl());
+        return new TargetRecordFactory(owner, owner.suffixLike(zone), settings.ttlSeconds());
     }
 
     private Reply positiveAnswer(List<ResourceRecord> answers, List<ResourceRecord> additional) {
@@ -264,8 +266,8 @@ public final class ClusterZoneResponder {
 
     private ResourceRecord soa(Query query, DomainName zone) {
         DomainName owner = query.name().suffixLike(zone);
-        long recordTtl = Math.min(settings.ttl(), MAX_SOA_TTL_SECONDS);
-        long negativeTtl = settings.ttl();
+        long recordTtl = Math.min(settings.ttlSeconds(), MAX_SOA_TTL_SECONDS);
+        long negativeTtl = settings.ttlSeconds();
         return ResourceRecord.soa(
                 owner,
                 recordTtl,

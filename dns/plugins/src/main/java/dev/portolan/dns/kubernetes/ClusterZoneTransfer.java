@@ -60,7 +60,7 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
     }
 
     private long maxRecordCount(Service service) {
-        if (service.reach() != ServiceKind.HEADLESS) {
+        if (service.kind() != ServiceKind.HEADLESS) {
             return service.addresses().size() + 2L * service.ports().size();
         }
         ServiceName name = service.name();
@@ -88,10 +88,10 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
             ExternalNameResolver.target(alias)
                     .map(target ->
                             ResourceRecord.name(
-                                    name(labels), RecordType.CNAME, settings.ttl(), target))
+                                    name(labels), RecordType.CNAME, settings.ttlSeconds(), target))
                     .ifPresent(records::add);
         } else if (result instanceof NameLookupResult.Targets) {
-            if (service.reach() == ServiceKind.HEADLESS) {
+            if (service.kind() == ServiceKind.HEADLESS) {
                 addHeadlessService(service.name(), clusterSet, records);
             } else {
                 addClusterIpService(service, records);
@@ -122,7 +122,7 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
                 DomainName host =
                         name(
                                 ClusterNameLookup.endpointLabels(
-                                        name, endpoint.label(settings.podNames()), cluster));
+                                        name, endpoint.label(settings.usePodNames()), cluster));
                 records.add(address(owner, endpoint.address()));
                 records.add(address(host, endpoint.address()));
                 for (ServicePort port : slice.ports()) {
@@ -150,11 +150,11 @@ record ClusterZoneTransfer(ClusterDnsSettings settings, ClusterIndex index, Doma
     }
 
     private ResourceRecord srv(DomainName owner, int weight, ServicePort port, DomainName target) {
-        return ResourceRecord.srv(owner, settings.ttl(), 0, weight, port.port(), target);
+        return ResourceRecord.srv(owner, settings.ttlSeconds(), 0, weight, port.port(), target);
     }
 
     private ResourceRecord address(DomainName owner, InetAddress address) {
-        return ResourceRecord.address(owner, settings.ttl(), address.getAddress());
+        return ResourceRecord.address(owner, settings.ttlSeconds(), address.getAddress());
     }
 
     private DomainName name(List<String> labels) {

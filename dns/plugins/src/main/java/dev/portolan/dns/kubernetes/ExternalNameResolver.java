@@ -70,7 +70,8 @@ record ExternalNameResolver(
             return CnameChain.NONE;
         }
         DomainName name = target.get();
-        ResourceRecord cname = ResourceRecord.name(owner, RecordType.CNAME, settings.ttl(), name);
+        ResourceRecord cname =
+                ResourceRecord.name(owner, RecordType.CNAME, settings.ttlSeconds(), name);
         if (!name.isWithin(zone)) {
             return resolveExternally(name, resolver).prepend(cname);
         }
@@ -81,7 +82,7 @@ record ExternalNameResolver(
                             : CnameChain.NONE;
             case NameLookupResult.Targets found -> {
                 var addresses =
-                        new TargetRecordFactory(name, zone, settings.ttl())
+                        new TargetRecordFactory(name, zone, settings.ttlSeconds())
                                 .addressRecords(found.targets(), type);
                 yield addresses.isEmpty()
                         ? CnameChain.NONE

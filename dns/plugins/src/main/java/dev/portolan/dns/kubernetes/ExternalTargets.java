@@ -38,9 +38,9 @@ record ExternalTargets(List<Target> targets, List<Host> hosts) {
                                 internalLabels, new ClusterQueryName.NamingScheme(false, false))
                         .orElseThrow();
         boolean byEndpoint =
-                service.reach() == ServiceKind.HEADLESS || !queryName.endpoint().isEmpty();
+                service.kind() == ServiceKind.HEADLESS || !queryName.endpoint().isEmpty();
         if (byEndpoint) {
-            return headless && service.outside().isEmpty()
+            return headless && service.externalAddresses().isEmpty()
                     ? fromEndpoints(service, queryName, lookup)
                     : new ExternalTargets(List.of(), List.of());
         }
@@ -55,7 +55,7 @@ record ExternalTargets(List<Target> targets, List<Host> hosts) {
         for (ServicePort port : service.ports()) {
             if (ClusterNameLookup.matchesPort(queryName, port)
                     && targets.size() + hosts.size() < ClusterNameLookup.MAX_SRV_TARGETS) {
-                for (String text : service.outside()) {
+                for (String text : service.externalAddresses()) {
                     Optional<InetAddress> address = ClusterIpParser.parse(text);
                     if (address.isPresent()) {
                         targets.add(new Target(labels, address.get(), port.port()));

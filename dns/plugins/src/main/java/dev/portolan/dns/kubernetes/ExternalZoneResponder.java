@@ -54,7 +54,7 @@ public final class ExternalZoneResponder {
     public ExternalZoneResponder(Settings settings, ServedCluster cluster, String source) {
         this.settings = settings;
         this.cluster = cluster;
-        this.index = cluster.feed().index();
+        this.index = cluster.updater().index();
         this.source = source;
     }
 
@@ -116,7 +116,7 @@ public final class ExternalZoneResponder {
     }
 
     private List<ResourceRecord> serverAddresses(DomainName owner) {
-        return new ClusterNameServers(cluster.settings(), index, cluster.own())
+        return new ClusterNameServers(cluster.settings(), index, cluster.localAddresses())
                 .externalAddresses().stream()
                         .map(ip ->
                                 ResourceRecord.address(

@@ -44,20 +44,20 @@ public sealed interface IndexedObject {
      * @param addresses the virtual IPs; empty for a headless service
      * @param ports never empty, see {@link #NO_PORT}
      * @param externalName the CNAME target of an ExternalName service, otherwise empty
-     * @param outside the external IPs, and the IPs or host names of load balancers
+     * @param externalAddresses the external IPs, and the IPs or host names of load balancers
      */
     record Service(
             ResourceKey key,
-            ServiceKind reach,
+            ServiceKind kind,
             List<InetAddress> addresses,
             List<ServicePort> ports,
             String externalName,
-            List<String> outside)
+            List<String> externalAddresses)
             implements IndexedObject {
         public Service {
             addresses = List.copyOf(addresses);
             ports = ports.isEmpty() ? List.of(NO_PORT) : List.copyOf(ports);
-            outside = List.copyOf(outside);
+            externalAddresses = List.copyOf(externalAddresses);
         }
 
         ServiceName name() {
@@ -73,7 +73,7 @@ public sealed interface IndexedObject {
             List<ClusterIndexKey> indexKeys = new ArrayList<>();
             indexKeys.add(
                     new ClusterIndexKey(isImport() ? IndexType.IMPORT : IndexType.SERVICE, name()));
-            if (reach == ServiceKind.EXTERNAL_NAME) {
+            if (kind == ServiceKind.EXTERNAL_NAME) {
                 indexKeys.add(new ClusterIndexKey(IndexType.EXTERNAL_NAME_SERVICES, ""));
             }
             for (InetAddress address : addresses) {
@@ -82,7 +82,7 @@ public sealed interface IndexedObject {
                                 isImport() ? IndexType.IMPORT_ADDRESS : IndexType.CLUSTER_ADDRESS,
                                 address));
             }
-            for (String address : outside) {
+            for (String address : externalAddresses) {
                 ClusterIpParser.parse(address)
                         .ifPresent(ip ->
                                 indexKeys.add(new ClusterIndexKey(IndexType.EXTERNAL_ADDRESS, ip)));
@@ -95,14 +95,14 @@ public sealed interface IndexedObject {
      * An EndpointSlice with only its ready endpoints.
      *
      * @param service the local Service that owns the slice, if any
-     * @param imported the ServiceImport that owns the slice, if any
+     * @param serviceImport the ServiceImport that owns the slice, if any
      * @param cluster the source cluster of an imported slice, otherwise empty
      * @param ports never empty, see {@link #NO_PORT}
      */
     record EndpointSlice(
             ResourceKey key,
             Optional<ServiceName> service,
-            Optional<ServiceName> imported,
+            Optional<ServiceName> serviceImport,
             String cluster,
             List<Endpoint> endpoints,
             List<ServicePort> ports)
@@ -117,7 +117,7 @@ public sealed interface IndexedObject {
             List<ClusterIndexKey> indexKeys = new ArrayList<>(endpoints.size() + 2);
             service.ifPresent(
                     name -> indexKeys.add(new ClusterIndexKey(IndexType.ENDPOINTS, name)));
-            imported.ifPresent(
+            serviceImport.ifPresent(
                     name -> indexKeys.add(new ClusterIndexKey(IndexType.IMPORTED_ENDPOINTS, name)));
             for (Endpoint endpoint : endpoints) {
                 indexKeys.add(new ClusterIndexKey(IndexType.ENDPOINT_ADDRESS, endpoint.address()));
@@ -129,12 +129,13 @@ public sealed interface IndexedObject {
     /**
      * One address of an endpoint.
      *
-     * @param text the address as written in the slice
+     * @param addressText the address as written in the slice
      * @param hostname the endpoint's hostname, or empty
      * @param pod the name of the target pod, or empty
      * @param zone the topology zone, or empty
      */
-    record Endpoint(InetAddress address, String text, String hostname, String pod, String zone) {
+    record Endpoint(
+            InetAddress address, String addressText, String hostname, String pod, String zone) {
         private static final int MAX_LABEL_LENGTH = 63;
 
         /**
@@ -148,7 +149,7 @@ public sealed interface IndexedObject {
             }
             return usePodNames && !pod.isEmpty() && pod.length() <= MAX_LABEL_LENGTH
                     ? pod
-                    : ClusterEndpoint.labelOf(text);
+                    : ClusterEndpoint.labelOf(addressText);
         }
     }
 

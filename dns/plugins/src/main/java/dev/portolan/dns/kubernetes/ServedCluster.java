@@ -11,12 +11,14 @@ import java.util.Optional;
  * The cluster that a server block's {@code kubernetes} plugin serves. Shared with {@code autopath}
  * and {@code k8s_external}.
  *
- * @param own the IP addresses of this host or pod
+ * @param localAddresses the IP addresses of this host or pod
  */
 public record ServedCluster(
-        ClusterDnsSettings settings, ClusterIndexUpdater feed, List<InetAddress> own) {
+        ClusterDnsSettings settings,
+        ClusterIndexUpdater updater,
+        List<InetAddress> localAddresses) {
     public ServedCluster {
-        own = List.copyOf(own);
+        localAddresses = List.copyOf(localAddresses);
     }
 
     /** Returns the most specific served zone that contains {@code name}. */
@@ -46,6 +48,6 @@ public record ServedCluster(
 
     /** Returns a pod with the address. Pods are indexed only with {@code pods verified}. */
     Optional<IndexedObject.Pod> podWithIp(InetAddress address) {
-        return feed.index().podsWithIp(address).stream().findFirst();
+        return updater.index().podsWithIp(address).stream().findFirst();
     }
 }

@@ -65,11 +65,11 @@ public final class ServerContext {
      * A server block for one zone on one listener.
      *
      * @param server the listener label
-     * @param viewFilter the view name; empty if the block has no view
+     * @param viewName the view name; empty if the block has no view
      * @param plugins the names of the plugins in the chain
      */
     public record ServedBlock(
-            String server, DomainName zone, String viewFilter, List<String> plugins) {
+            String server, DomainName zone, String viewName, List<String> plugins) {
         public ServedBlock {
             plugins = List.copyOf(plugins);
         }

@@ -265,8 +265,8 @@ final class HttpListener implements DnsListener {
         return new ServerSSLOptions()
                 .setUseAlpn(true)
                 .setApplicationLayerProtocols(List.of("h2", "http/1.1"))
-                .setKeyCertOptions(KeyCertOptions.wrap(credentials.keys()))
-                .setTrustOptions(TrustOptions.wrap(credentials.trust()))
+                .setKeyCertOptions(KeyCertOptions.wrap(credentials.keyManagerFactory()))
+                .setTrustOptions(TrustOptions.wrap(credentials.trustManager()))
                 .setClientAuth(
                         switch (tls.clientAuth().requirement()) {
                             case NONE -> ClientAuth.NONE;

@@ -87,7 +87,7 @@ final class BatchUdpSocket implements UdpSocket {
                     vectors,
                     packets.address() + (long) i * PACKET_STRIDE,
                     MAX_PACKET_BYTES);
-            if (socket.tellsReceivers()) {
+            if (socket.packetInfoEnabled()) {
                 setControl(
                         incoming,
                         i,
@@ -109,7 +109,7 @@ final class BatchUdpSocket implements UdpSocket {
                     ValueLayout.JAVA_INT,
                     (long) i * MMSGHDR_BYTES + MSG_NAMELEN,
                     SockaddrCodec.SIZE);
-            if (socket.tellsReceivers()) {
+            if (socket.packetInfoEnabled()) {
                 incoming.set(
                         ValueLayout.JAVA_LONG,
                         (long) i * MMSGHDR_BYTES + MSG_CONTROLLEN,
@@ -174,7 +174,7 @@ final class BatchUdpSocket implements UdpSocket {
     }
 
     private boolean hasPacketInfo(int index) {
-        return socket.tellsReceivers()
+        return socket.packetInfoEnabled()
                 && incoming.get(
                                 ValueLayout.JAVA_LONG,
                                 (long) index * MMSGHDR_BYTES + MSG_CONTROLLEN)
@@ -199,7 +199,7 @@ final class BatchUdpSocket implements UdpSocket {
                 peerAddresses.address() + (long) index * SockaddrCodec.SIZE,
                 incoming.get(ValueLayout.JAVA_INT, (long) index * MMSGHDR_BYTES + MSG_NAMELEN));
         setPacket(outgoing, queued, outgoingVectors, packets.address() + offset, length);
-        if (socket.tellsReceivers()) {
+        if (socket.packetInfoEnabled()) {
             long info = (long) index * PacketInfo.SIZE;
             int infoLength =
                     hasPacketInfo(index)
@@ -239,7 +239,7 @@ final class BatchUdpSocket implements UdpSocket {
             MemorySegment vector = arena.allocate(IOVEC_BYTES, Long.BYTES);
             setName(header, 0, name.address(), SockaddrCodec.write(name, to, socket.family()));
             setPacket(header, 0, vector, packet.address(), length);
-            if (socket.tellsReceivers() && !from.isAnyLocalAddress()) {
+            if (socket.packetInfoEnabled() && !from.isAnyLocalAddress()) {
                 MemorySegment info = arena.allocate(PacketInfo.SIZE, Long.BYTES);
                 setControl(
                         header, 0, info.address(), PacketInfo.write(info, from, socket.family()));

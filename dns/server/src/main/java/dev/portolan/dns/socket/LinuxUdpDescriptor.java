@@ -20,11 +20,11 @@ import java.net.SocketException;
  * @param family {@link SockaddrCodec#AF_INET}, or {@link SockaddrCodec#AF_INET6} for a dual-stack
  *     socket
  * @param address the bound address, with port 0 resolved
- * @param tellsReceivers true if the kernel reports each packet's destination address; needed only
- *     on a wildcard address
+ * @param packetInfoEnabled true if the kernel reports each packet's destination address; needed
+ *     only on a wildcard address
  */
 record LinuxUdpDescriptor(
-        int descriptor, int family, InetSocketAddress address, boolean tellsReceivers) {
+        int descriptor, int family, InetSocketAddress address, boolean packetInfoEnabled) {
     private static final Logger log = LoggerFactory.getLogger(LinuxUdpDescriptor.class);
 
     static LinuxUdpDescriptor open(InetSocketAddress address) throws IOException {

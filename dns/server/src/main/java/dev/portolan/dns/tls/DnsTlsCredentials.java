@@ -17,13 +17,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * The private key, certificate chain and trust anchors of a DNS listener. Immutable.
  *
- * @param keys the factory of the key manager
+ * @param keyManagerFactory the factory of the key manager
  * @param context a JDK context initialized with the key manager and trust manager
  */
 public record DnsTlsCredentials(
-        X509ExtendedKeyManager key,
-        KeyManagerFactory keys,
-        X509ExtendedTrustManager trust,
+        X509ExtendedKeyManager keyManager,
+        KeyManagerFactory keyManagerFactory,
+        X509ExtendedTrustManager trustManager,
         SSLContext context) {
     /**
      * Loads credentials from PEM files.

@@ -23,10 +23,12 @@ import javax.net.ssl.SSLException;
  * Creates server-side TLS engines. Uses BoringSSL if its native library is available, because its
  * handshakes cost a fraction of the JDK's.
  *
- * @param boring the BoringSSL context, or empty to use the JDK
+ * @param boringSslContext the BoringSSL context, or empty to use the JDK
  */
 record TlsEngineFactory(
-        DnsTlsCredentials credentials, TlsClientAuthMode clients, Optional<SslContext> boring) {
+        DnsTlsCredentials credentials,
+        TlsClientAuthMode clientAuth,
+        Optional<SslContext> boringSslContext) {
     private static final Logger log = LoggerFactory.getLogger(TlsEngineFactory.class);
     private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
@@ -52,11 +54,11 @@ record TlsEngineFactory(
     private static SslContext createBoringSslContext(
             DnsTlsCredentials credentials, TlsClientAuthMode clientAuth) throws SSLException {
         return SslContextBuilder.forServer(
-                        credentials.key().getPrivateKey(TlsIdentity.ALIAS),
-                        credentials.key().getCertificateChain(TlsIdentity.ALIAS))
+                        credentials.keyManager().getPrivateKey(TlsIdentity.ALIAS),
+                        credentials.keyManager().getCertificateChain(TlsIdentity.ALIAS))
                 .sslProvider(SslProvider.OPENSSL_REFCNT)
                 .protocols(PROTOCOLS)
-                .trustManager(credentials.trust())
+                .trustManager(credentials.trustManager())
                 .clientAuth(
                         switch (clientAuth.requirement()) {
                             case NONE -> ClientAuth.NONE;
@@ -70,12 +72,12 @@ record TlsEngineFactory(
      * Creates the engine for one connection. The caller must release it if it is reference-counted.
      */
     SSLEngine newEngine() {
-        if (boring.isPresent()) {
-            return boring.get().newEngine(ByteBufAllocator.DEFAULT);
+        if (boringSslContext.isPresent()) {
+            return boringSslContext.get().newEngine(ByteBufAllocator.DEFAULT);
         }
         SSLEngine engine = credentials.context().createSSLEngine();
         engine.setUseClientMode(false);
-        switch (clients.requirement()) {
+        switch (clientAuth.requirement()) {
             case NONE -> {}
             case OPTIONAL -> engine.setWantClientAuth(true);
             case REQUIRED -> engine.setNeedClientAuth(true);

@@ -110,7 +110,7 @@ class TlsEngineFactoryIT {
 
     private static SSLEngine clientEngine(DnsTlsCredentials credentials) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {credentials.trust()}, null);
+        context.init(null, new TrustManager[] {credentials.trustManager()}, null);
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(true);
         return engine;
@@ -123,7 +123,9 @@ class TlsEngineFactoryIT {
             return new TlsEngineFactory(credentials, TlsClientAuthMode.NOCERT, Optional.empty())
                     .newEngine();
         }
-        assumeThat(factory.boring()).as("BoringSSL native library for this platform").isPresent();
+        assumeThat(factory.boringSslContext())
+                .as("BoringSSL native library for this platform")
+                .isPresent();
         return factory.newEngine();
     }
 }

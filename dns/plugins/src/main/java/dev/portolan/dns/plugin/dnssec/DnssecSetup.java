@@ -75,12 +75,12 @@ public final class DnssecSetup implements PluginSetup {
         } catch (IllegalArgumentException e) {
             throw DirectiveArguments.error(token, String.valueOf(e.getMessage()));
         }
-        DomainName owner = DomainName.parse(key.shared().getName().toString());
+        DomainName owner = DomainName.parse(key.dnskey().getName().toString());
         if (zones.stream().noneMatch(zone -> zone.isWithin(owner))) {
             throw DirectiveArguments.error(
                     token,
                     "key %s (keyid: %d) can not sign any of the zones"
-                            .formatted(owner, key.shared().getFootprint()));
+                            .formatted(owner, key.dnskey().getFootprint()));
         }
         return key;
     }

@@ -18,7 +18,7 @@ import java.time.Instant;
  * A DNSSEC key pair, read from the two files that {@code dnssec-keygen} writes. The key's owner
  * name may differ from the zones that it signs.
  */
-public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
+public record SigningKey(DNSKEYRecord dnskey, PrivateKey privateKey) {
     private static final long TTL_SECONDS = 3600;
 
     /** The Secure Entry Point flag (RFC 4034 §2.1.1), which marks a key-signing key. */
@@ -52,16 +52,16 @@ public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
     }
 
     private static SigningKey verifyKeyPair(SigningKey key) {
-        var rrset = new RRset(key.shared());
+        var rrset = new RRset(key.dnskey());
         Instant now = Instant.EPOCH.plusSeconds(TTL_SECONDS);
         try {
-            RRSIGRecord signature = key.sign(rrset, key.shared().getName(), Instant.EPOCH, now);
-            DNSSEC.verify(rrset, signature, key.shared(), now);
+            RRSIGRecord signature = key.sign(rrset, key.dnskey().getName(), Instant.EPOCH, now);
+            DNSSEC.verify(rrset, signature, key.dnskey(), now);
             return key;
         } catch (DNSSEC.DNSSECException e) {
             throw new IllegalArgumentException(
                     "the private key for "
-                            + key.shared().getName()
+                            + key.dnskey().getName()
                             + " cannot sign or does not match the public key: "
                             + e,
                     e);
@@ -69,23 +69,23 @@ public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
     }
 
     public boolean isKeySigningKey() {
-        return (shared.getFlags() & SEP_FLAG) != 0;
+        return (dnskey.getFlags() & SEP_FLAG) != 0;
     }
 
     /** Returns the DNSKEY record with the zone as its owner. */
     public DNSKEYRecord dnskeyFor(Name zone) {
         return new DNSKEYRecord(
                 zone,
-                shared.getDClass(),
+                dnskey.getDClass(),
                 TTL_SECONDS,
-                shared.getFlags(),
-                shared.getProtocol(),
-                shared.getAlgorithm(),
-                shared.getKey());
+                dnskey.getFlags(),
+                dnskey.getProtocol(),
+                dnskey.getAlgorithm(),
+                dnskey.getKey());
     }
 
     public RRSIGRecord sign(RRset rrset, Name zone, Instant inception, Instant expiration)
             throws DNSSEC.DNSSECException {
-        return DNSSEC.sign(rrset, dnskeyFor(zone), secret, inception, expiration);
+        return DNSSEC.sign(rrset, dnskeyFor(zone), privateKey, inception, expiration);
     }
 }

@@ -57,7 +57,7 @@ final class K8sExternalPlugin implements Plugin {
                     name(),
                     "k8s_external requires the kubernetes plugin in the same server block");
         }
-        boolean isSynced = served.get().feed().isSynced();
+        boolean isSynced = served.get().updater().isSynced();
         Reply reply =
                 new ExternalZoneResponder(settings, served.get(), name())
                         .answer(request.query(), zone.get(), request::lookup);

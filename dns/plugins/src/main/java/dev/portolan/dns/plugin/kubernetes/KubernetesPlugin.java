@@ -38,7 +38,7 @@ final class KubernetesPlugin implements Plugin {
     KubernetesPlugin(ServedCluster cluster, AnswerRules rules) {
         this.cluster = cluster;
         this.rules = rules;
-        this.cached = createResponder(cluster.feed().index());
+        this.cached = createResponder(cluster.updater().index());
     }
 
     @Override
@@ -53,7 +53,7 @@ final class KubernetesPlugin implements Plugin {
         if (zone.isEmpty()) {
             return next.handle(request);
         }
-        boolean isSynced = cluster.feed().isSynced();
+        boolean isSynced = cluster.updater().isSynced();
         ClusterZoneResponder responder = responder();
         int type = request.query().type();
         if (type == RecordType.AXFR || type == RecordType.IXFR) {
@@ -101,7 +101,7 @@ final class KubernetesPlugin implements Plugin {
                 || (isUdp && request.query().type() == RecordType.AXFR)) {
             return Reply.failure(ResponseCode.REFUSED, ExtendedError.PROHIBITED, name(), "");
         }
-        if (!cluster.feed().isSynced()) {
+        if (!cluster.updater().isSynced()) {
             return responder.notReady(request.query(), zone);
         }
         List<ResourceRecord> records = responder.transfer(zone);
@@ -130,7 +130,7 @@ final class KubernetesPlugin implements Plugin {
         Optional<DomainName> zone = cluster.zoneOf(name);
         return zone.isPresent()
                 && !cluster.settings().fallsThrough(name)
-                && !cluster.feed().index().isExternalName(name, zone.get());
+                && !cluster.updater().index().isExternalName(name, zone.get());
     }
 
     /**
@@ -138,7 +138,7 @@ final class KubernetesPlugin implements Plugin {
      * harmless.
      */
     private ClusterZoneResponder responder() {
-        ClusterIndex index = cluster.feed().index();
+        ClusterIndex index = cluster.updater().index();
         CachedResponder current = cached;
         if (current.index() != index) {
             current = createResponder(index);
@@ -149,6 +149,8 @@ final class KubernetesPlugin implements Plugin {
 
     private CachedResponder createResponder(ClusterIndex index) {
         return new CachedResponder(
-                index, new ClusterZoneResponder(cluster.settings(), index, cluster.own(), name()));
+                index,
+                new ClusterZoneResponder(
+                        cluster.settings(), index, cluster.localAddresses(), name()));
     }
 }

@@ -31,7 +31,7 @@ import java.util.Set;
  * location. The {@code _why} records are excluded.
  */
 record ClusterSetZoneBuilder(
-        ClusterSetResolver names,
+        ClusterSetResolver resolver,
         DomainName zone,
         ClientLocation client,
         int maxRecordsPerNamespace) {
@@ -52,7 +52,7 @@ record ClusterSetZoneBuilder(
         add(zone, records, RecordType.SOA, RecordType.NS);
         add(DomainName.below(zone, "dns-version"), records, RecordType.TXT);
         Map<Namespace, List<ResourceRecord>> byNamespace = new LinkedHashMap<>();
-        names.catalog()
+        resolver.catalog()
                 .forEach(service ->
                         addOrOmit(
                                 service,
@@ -90,7 +90,7 @@ record ClusterSetZoneBuilder(
         add(owner, records, RecordType.A, RecordType.AAAA, RecordType.SRV);
         portNames(service.ports(), owner).forEach(port -> add(port, records, RecordType.SRV));
         addEndpoints(service, owner, records);
-        if (names.schema() == NamingSchema.LIGHTHOUSE) {
+        if (resolver.schema() == NamingSchema.LIGHTHOUSE) {
             service.exporters().forEach(exporter -> add(exporter, owner, records));
         }
     }
@@ -103,7 +103,7 @@ record ClusterSetZoneBuilder(
 
     private void add(DomainName name, List<ResourceRecord> records, int... types) {
         for (int type : types) {
-            addAnswers(names.answer(Query.of(name, type), zone, client), records);
+            addAnswers(resolver.answer(Query.of(name, type), zone, client), records);
         }
     }
 
@@ -111,17 +111,17 @@ record ClusterSetZoneBuilder(
     private void addEndpoints(
             ImportedService service, DomainName owner, List<ResourceRecord> records) {
         Map<ServiceSubset.SingleEndpoint, ResolvedService> index =
-                names.resolveRecords(service.name(), client, 0)
+                resolver.resolveRecords(service.name(), client, 0)
                         .map(ResolvedService::byEndpoint)
                         .orElse(Map.of());
         for (DomainName name : endpointNames(service, owner)) {
             for (int type : List.of(RecordType.A, RecordType.AAAA, RecordType.SRV)) {
-                names.schema()
+                resolver.schema()
                         .select(name.labelsBelow(owner), type == RecordType.SRV)
                         .map(index::get)
                         .ifPresent(found ->
                                 addAnswers(
-                                        names.answerFrom(Query.of(name, type), zone, found),
+                                        resolver.answerFrom(Query.of(name, type), zone, found),
                                         records));
             }
         }

@@ -111,7 +111,7 @@ final class ProcessMetrics {
                         Gauge.builder("coredns_plugin_enabled", () -> 1)
                                 .description("Plugins enabled in each server block.")
                                 .tags("server", block.server(), "zone", block.zone().lowerCase())
-                                .tags("view", block.viewFilter(), "name", plugin)
+                                .tags("view", block.viewName(), "name", plugin)
                                 .register(registry));
             }
         }
