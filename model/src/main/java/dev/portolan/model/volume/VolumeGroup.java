@@ -167,7 +167,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             throw new IllegalArgumentException(
                     "\""
                             + name
-                            + "\" is not the name of a claim; use at most 253 lower-case letters,"
+                            + "\" is not a valid claim name; use at most 253 lower-case letters,"
                             + " digits, '-' and '.'");
         }
     }
