@@ -2,6 +2,9 @@ package dev.portolan.chaos.tenants;
 
 import dev.portolan.chaos.control.DirectoryTrees;
 import dev.portolan.chaos.control.GitCommit;
+import dev.portolan.chaos.fuzz.TsvFile;
+
+import io.kubernetes.client.proto.Runtime;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -11,8 +14,8 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,7 +36,7 @@ public final class TenantsChaos implements Callable<Integer> {
     private static final String HEADER =
             "outcome\tseconds\tattacks\tthrottled\tquiet_samples\tattack_samples"
                     + "\twrite_p99_quiet_ms\twrite_p99_attack_ms\tplacement_p99_quiet_ms"
-                    + "\tplacement_p99_attack_ms\tcores\tcommit\tdetails\n";
+                    + "\tplacement_p99_attack_ms\tcores\tcommit\tdetails";
     private static final int MAX_SLOWDOWN = 3;
     private static final int MAX_SHOWN_FINDINGS = 20;
 
@@ -71,20 +74,14 @@ public final class TenantsChaos implements Callable<Integer> {
         }
         List<String> shown = findings.stream().limit(MAX_SHOWN_FINDINGS).toList();
         String outcome = findings.isEmpty() ? "ok" : "ANOMALY";
-        if (!Files.exists(results)) {
-            Files.writeString(results, HEADER);
-        }
-        Files.writeString(
-                results,
-                "%s\t%d\t%s\t%d\t%s\t%s%n"
-                        .formatted(
-                                outcome,
-                                seconds,
-                                resultColumns,
-                                Runtime.getRuntime().availableProcessors(),
-                                GitCommit.describe(),
-                                String.join("; ", shown).replaceAll("\\s+", " ")),
-                StandardOpenOption.APPEND);
+        List<Object> row = new ArrayList<>(List.of(outcome, seconds));
+        row.addAll(List.of(resultColumns.split("\t")));
+        row.addAll(
+                List.of(
+                        Runtime.getRuntime().availableProcessors(),
+                        GitCommit.describe(),
+                        String.join("; ", shown)));
+        new TsvFile(results, HEADER).append(row);
         shown.forEach(finding -> print("  ! " + finding));
         print(outcome);
         if (findings.isEmpty()) {
