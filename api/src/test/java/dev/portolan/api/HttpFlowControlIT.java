@@ -26,7 +26,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** Tests per-user flow control and response streaming through the HTTP API. */
+/**
+ * Tests per-user flow control and response streaming through the HTTP API. A user who holds the
+ * maximum of 500 watches and reads none of them must be throttled while other users are still
+ * served. Three large ConfigMaps fill the output buffers and make lists span several chunks.
+ */
 class HttpFlowControlIT {
     private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -205,7 +205,8 @@ public record PortolanConfig(
     public record Members(Duration unreachableAfter, Duration observe) {}
 
     /**
-     * The settings of volume replication.
+     * The settings of volume replication. A member may write a replicated volume only while it
+     * holds a lease, so a failover waits for the lease duration plus the drift.
      *
      * @param drift the maximum clock drift between two machines during one lease
      */

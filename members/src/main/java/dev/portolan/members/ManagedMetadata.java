@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 
 /**
  * The labels and annotations that Portolan puts on the objects it manages in member clusters. They
- * record ownership, fence stale writers, and show whether an object is up to date.
+ * record ownership, fence stale writers, and show whether an object is up to date with its
+ * template, the original in the control cluster. The owner is a federation: one control cluster
+ * with its members.
  */
 public final class ManagedMetadata {
     /** Label: the federation that an object belongs to. */

@@ -3,7 +3,9 @@ package dev.portolan.replication;
 import java.time.Duration;
 
 /**
- * Timing options of the replication controller.
+ * Timing options of the replication controller. The primary is the member cluster that writes an
+ * application's volumes, under a lease; replicas are the members that receive its snapshots. A
+ * failback is the planned return of the primary role to the preferred member.
  *
  * @param maxClockDrift the maximum divergence of two clocks during one lease; added to the lease
  *     duration before a new primary may write
@@ -11,7 +13,8 @@ import java.time.Duration;
  * @param statusInterval the minimum time between status updates that change only counters,
  *     timestamps or messages
  * @param memberTimeout the timeout of reads from member clusters
- * @param stepDownTimeout the time that a failback waits for the final generation before it aborts
+ * @param stepDownTimeout the time that a failback waits for the old primary's final snapshot before
+ *     it aborts
  * @param failbackDelay the time that the preferred member must be ready before a failback starts
  * @param replaceAfter the time that a replica's cluster may be not ready before it is replaced
  */

@@ -19,8 +19,11 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * Assigns a workload's replicas to ranked clusters, by duplicating or dividing them as the policy
- * says. Running replicas that fit nowhere else stay in place. One instance serves one decision.
+ * Assigns a workload's replicas to ranked clusters, as the policy says: Duplicate mode gives each
+ * chosen cluster the full replica count, and Divide mode splits it. A cluster's share is the number
+ * of replicas that it gets. Running replicas that fit nowhere else stay in place.
+ *
+ * <p>Clusters are identified by their index in name order. One instance serves one decision.
  */
 final class ReplicaAllocator {
     private final SchedulerProfile profile;
@@ -223,8 +226,8 @@ final class ReplicaAllocator {
     }
 
     /**
-     * Leaves refused replicas in place if no other cluster takes them, so that they start as soon
-     * as the refusal ends.
+     * Leaves replicas on a cluster that refuses to create their pods, if no other cluster takes
+     * them, so that they start as soon as the refusal ends.
      *
      * @return their number; they stay assigned but count as unplaced
      */

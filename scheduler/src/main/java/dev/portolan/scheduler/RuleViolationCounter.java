@@ -19,9 +19,13 @@ import java.util.List;
  * per-cluster limits and the order of cluster groups. The scheduler and the rebalancer share this
  * measure.
  *
- * <p>{@code Even} requires a skew of at most 1 on every level. {@code Pack} requires as few
- * clusters as the spread allows. {@code Capacity} requires at least as many clusters as are in use
- * now. Immutable.
+ * <p>Spread rules nest, for example regions, then zones, then clusters. Each rule is a level, and
+ * each of its regions or zones is a group. The policy's cluster groups are unrelated: they are sets
+ * of clusters to fill in order.
+ *
+ * <p>The division {@code Even} requires a skew of at most 1 on every level. {@code Pack} requires
+ * as few clusters as the spread allows. {@code Capacity} requires at least as many clusters as are
+ * in use now. Immutable.
  */
 public final class RuleViolationCounter {
     private static final int ROOT = 0;
@@ -95,7 +99,11 @@ public final class RuleViolationCounter {
         }
     }
 
-    /** Mirrors the scheduler's choice of groups, so that a rebalance does not undo it. */
+    /**
+     * Counts the groups that can satisfy the {@code minGroups} of the inner rules. Where the
+     * scheduler would use only such groups, replicas in the others get a penalty, so that a
+     * rebalance does not undo its choice.
+     */
     private void findCompleteGroups(int level, int[] clusters) {
         if (topology.minClusters(level + 1) == 1) {
             return;
@@ -122,7 +130,8 @@ public final class RuleViolationCounter {
 
     /**
      * Returns the violations of a decision that ran short of capacity, and 0 for any other
-     * decision.
+     * decision. A positive result means that scheduling this workload before others may give a
+     * better plan.
      */
     static long countViolations(ClusterRanking ranking, ReplicaAllocation allocation) {
         SchedulingContext context = ranking.context();

@@ -95,7 +95,8 @@ record SpreadTopology(FleetIndex fleet, List<SpreadRule> levels) {
     }
 
     /**
-     * Returns true if a level may use only {@code count} of its groups.
+     * Returns true if a level may use only {@code count} of its groups. Without {@code maxGroups},
+     * a maximum skew or a per-cluster minimum involves every group, so none may be left out.
      *
      * @param floors the minimum replicas of each cluster
      */

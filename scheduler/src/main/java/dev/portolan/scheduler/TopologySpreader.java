@@ -19,12 +19,14 @@ import java.util.stream.IntStream;
 
 /**
  * Applies a policy's spread rules by dividing replicas recursively, for example over regions, then
- * zones, then clusters.
+ * zones, then clusters. Each rule is a level, and each of its regions or zones is a group. The
+ * division strategy sees a group or cluster as a slot: its capacity, current replicas and weight.
  *
- * <p>On each level it chooses the best groups that together fit the replicas under the inner rules,
- * and applies the division strategy. Groups that can satisfy the inner minimums come first. If
- * {@code maxGroups} forces a choice, groups then rank by the mean score of a trial division;
- * otherwise by their best cluster. One instance serves one decision.
+ * <p>On each level, the spreader chooses the best groups that together fit the replicas under the
+ * inner rules, and applies the division strategy. Groups that can satisfy the inner minimums (the
+ * {@code minGroups} of the inner rules) come first. If {@code maxGroups} forces a choice, groups
+ * then rank by the mean score of a trial division; otherwise by their best cluster. One instance
+ * serves one decision.
  */
 final class TopologySpreader {
     /** Mean scores are rounded to 10^-8. On a tie, the group with the best cluster wins. */

@@ -33,7 +33,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The choice of outer groups under nested spread rules. A cluster's first letter is its region. */
+/**
+ * Tests which regions the scheduler chooses under nested spread rules. A region with enough
+ * clusters for the inner rule beats one with better scores, but a region in use is not evacuated
+ * for losing a cluster.
+ *
+ * <p>A cluster's first letter is its region. The numbers in {@code withSpread} are the minimum
+ * groups, the maximum groups and the maximum skew; 0 means no limit.
+ */
 final class GroupSelectionTest {
     private static final List<Division> DIVISIONS = List.of(Division.values());
 

@@ -18,6 +18,11 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
+/**
+ * Tests that a Job is placed whole in one cluster, and stays there once it has started, because a
+ * move would repeat finished work. {@code placedOn} only assigns the Job to a cluster; {@code
+ * appliedOn} also reports it as created there, which counts as started.
+ */
 class JobPlacementTest {
     private final PolicyFixture policy =
             aPolicy("all").dividing(ReplicaRule.Division.Even).withMaxClusters(1);

@@ -20,7 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 import java.util.Map;
 
-/** The nodes have 1, 2 and 4 cores, so the number of pods placed identifies the nodes used. */
+/**
+ * Tests that the scheduler counts only the nodes that a pod's node selector, node affinity and
+ * tolerations allow. The nodes have 1, 2 and 4 cores, so the number of one-core pods placed
+ * identifies the nodes used.
+ */
 class NodeConstraintsTest {
     private final PolicyFixture policy = aPolicy("all").dividing(ReplicaRule.Division.Pack);
     private final MemberClusterFixture fra =

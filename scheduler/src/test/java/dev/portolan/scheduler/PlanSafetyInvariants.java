@@ -75,6 +75,11 @@ final class PlanSafetyInvariants {
         }
     }
 
+    /**
+     * Checks that running replicas are not dropped without replacement. The filter {@code primary}
+     * is the exception: it stops replicas outside the cluster that may write their replicated
+     * volumes.
+     */
     private static void checkRunningReplicasSurvive(ScenarioDecision decision) {
         int running =
                 decision.members().stream()

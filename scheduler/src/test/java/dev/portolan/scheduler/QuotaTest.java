@@ -24,7 +24,11 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/** Tests of scheduling under namespace quotas. Each replica requests 3 cores. */
+/**
+ * Tests that namespace quotas limit new replicas, but never remove running ones. Each replica
+ * requests 3 cores. {@code withQuota} takes the limit, the resource, the amount that other
+ * workloads use, and optionally the cluster to which the limit applies.
+ */
 final class QuotaTest {
     private final Scheduler scheduler = Scheduler.standard();
 

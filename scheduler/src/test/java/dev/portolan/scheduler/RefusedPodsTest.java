@@ -22,7 +22,11 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/** Decisions about a workload whose pods a cluster refuses to create. */
+/**
+ * Tests scheduling when a member cluster refuses to create a workload's pods, for example because
+ * of its own ResourceQuota. After a grace period of 15 seconds, the refused replicas move if
+ * another cluster can take them.
+ */
 final class RefusedPodsTest {
     private final FleetFixture fleet = aFleet(aCluster("fra"), aCluster("lon"));
     private final PolicyFixture evenly = aPolicy("p").dividing(ReplicaRule.Division.Even);
@@ -75,6 +79,7 @@ final class RefusedPodsTest {
         assertThat(everywhere.unplaced()).isEqualTo(6);
     }
 
+    /** Returns a Deployment of six replicas, of which fra creates no more than {@code accepted}. */
     private static WorkloadFixture web(int accepted) {
         return aDeployment("web").withReplicas(6).refusedBy("fra", accepted, NOW);
     }

@@ -208,6 +208,10 @@ final class RunningWorkloadTest {
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 4));
     }
 
+    /**
+     * A cluster that is not Ready may still serve traffic. Its Serving condition says whether it
+     * does, and replicas stay while that is True or Unknown.
+     */
     @ParameterizedTest
     @CsvSource({"True, fra", "Unknown, fra", "False, lon"})
     void leavesAnUnreachableClusterOnlyIfItHasStoppedServing(String serving, String cluster) {

@@ -21,7 +21,14 @@ import org.junit.jupiter.api.Test;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Tests of spread rules, cluster groups and per-cluster replica limits. */
+/**
+ * Tests spread rules, cluster groups (sets of clusters that fill in order) and per-cluster replica
+ * limits.
+ *
+ * <p>{@code withSpread} takes a topology key, the minimum and maximum number of groups, and the
+ * maximum skew; each rule applies within the groups of the previous one. {@code withReplicaLimits}
+ * takes a minimum and a maximum. A value of 0 means no limit.
+ */
 final class SpreadTest {
     private final Scheduler scheduler = Scheduler.standard();
 

@@ -27,6 +27,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
+/**
+ * Tests that replicas stay in the cluster that holds their PersistentVolumeClaims, and wait if it
+ * is lost, because they would start with empty volumes elsewhere. Only additional replicas may go
+ * to other clusters, unless the policy turns volume affinity off.
+ *
+ * <p>{@code ClaimLocations} takes the clusters of each claim that is mounted by name, the
+ * StatefulSet replicas with claims in each cluster, and the clusters whose list of claims is
+ * truncated.
+ */
 class VolumeAffinityTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");

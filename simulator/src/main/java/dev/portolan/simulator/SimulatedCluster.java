@@ -206,7 +206,7 @@ public final class SimulatedCluster implements AutoCloseable {
         journals.setWriteGate(gate);
     }
 
-    /** Returns the number of journal writes that the gate has denied. */
+    /** Returns the number of simulated pods' volume writes that the gate has denied. */
     public long deniedWrites() {
         return journals.deniedCount();
     }

@@ -34,6 +34,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 
+/**
+ * Checks that simulated member clusters show latency, pauses and power loss as real ones do. The
+ * journal is a file to which a simulated pod appends checksummed lines, and the write gate is the
+ * hook through which volume fencing denies those writes.
+ */
 class SimulatedFleetIT {
     private static final Namespace SHOP = new Namespace("shop");
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -20,7 +20,8 @@ import java.util.Map;
 /**
  * The default ClusterRoles. For Kubernetes' own kinds, {@code view}, {@code edit} and {@code admin}
  * allow what they allow in Kubernetes 1.34. That includes kinds that are not served here, so that a
- * namespace administrator can install a chart whose Role names them. Pure.
+ * namespace administrator can install a chart whose Role names them. The separate role {@code
+ * portolan:place} lets a user's placement policies use every member cluster.
  */
 public final class DefaultRoles {
     private static final String AGGREGATE_LABEL_PREFIX = "rbac.authorization.k8s.io/aggregate-to-";
@@ -120,7 +121,7 @@ public final class DefaultRoles {
         return objects;
     }
 
-    /** Each argument is a list of words, separated by spaces. */
+    /** Builds a rule. Each argument is a list of words, separated by spaces. */
     private static RbacRule rule(String verbs, String groups, String resources) {
         return new RbacRule(words(verbs), words(groups), words(resources), List.of(), List.of());
     }

@@ -107,8 +107,9 @@ final class EscalationCheck {
 
     /**
      * Requires {@code bind} or {@code escalate} to grant the verb {@code place}, or to add a
-     * finalizer to such a grant. Otherwise a namespace administrator could keep using a cluster
-     * after access to it was revoked.
+     * finalizer to a role or binding that grants it. That verb lets a user's placement policies use
+     * a member cluster. Without this check, a namespace administrator could copy the permission and
+     * keep using the cluster after access to it was revoked.
      *
      * @throws ApiException 403 if the permission is missing; 422 if the role is malformed
      */

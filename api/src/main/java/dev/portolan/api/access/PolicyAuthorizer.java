@@ -31,8 +31,12 @@ import java.util.stream.Stream;
 
 /**
  * Checks that a placement policy stays within its author's RBAC permissions, and records that
- * author in the policy's status. Selectors are checked by kind, so the result also holds for
- * objects that are created or labelled later.
+ * author in the policy's status. A policy propagates the objects that it selects, but only to
+ * member clusters on which its author has the verb {@code place}.
+ *
+ * <p>The author is normally the last user who changed the spec. A user can also become the author
+ * explicitly, by setting the take-over annotation to a new value. Selectors are checked by kind, so
+ * the result also holds for objects that are created or labelled later.
  */
 final class PolicyAuthorizer {
     private static final String WILDCARD = "*";

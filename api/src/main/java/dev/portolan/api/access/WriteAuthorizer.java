@@ -140,8 +140,10 @@ public final class WriteAuthorizer {
 
     /**
      * Requires the verb {@code place} on the clusters of any existing volumes that the write
-     * attaches a workload to, because a workload follows its volumes even to a revoked cluster.
-     * Volume Leases count too: they outlive their application and name its primary cluster.
+     * attaches a workload to. A ProtectedApplication ties a workload to replicated volumes, and the
+     * workload follows them even to a cluster that the user may no longer use. Volume Leases count
+     * too: they outlive their application and name its primary, the cluster that may write the
+     * volumes.
      */
     private void checkVolumeClusters(ObjectWrite write) {
         if (!write.type().equals(ResourceType.PROTECTED_APPLICATIONS) || !write.changes("spec")) {
@@ -213,6 +215,10 @@ public final class WriteAuthorizer {
         }
     }
 
+    /**
+     * Authorizes a delete if the write turns an existing object into a reservation. A reservation
+     * is a workload with an expiry annotation, and Portolan deletes it when that time passes.
+     */
     private void checkReservation(ObjectWrite write) {
         if (write.oldObject().isPresent()
                 && ReservationAnnotation.expiry(write.oldObject().get()).isEmpty()

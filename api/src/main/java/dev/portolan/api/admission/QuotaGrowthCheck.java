@@ -20,8 +20,9 @@ import java.util.List;
 
 /**
  * An admission check that denies a pod template change if the workload's placed replicas would then
- * exceed a PlacementQuota. The scheduler can hold back new replicas, but it does not remove running
- * ones to enforce a quota, so this case must be caught at admission.
+ * exceed a PlacementQuota. Such a quota limits the resources that a namespace reserves, in total or
+ * per member cluster. The scheduler can hold back new replicas, but it does not remove running ones
+ * to enforce a quota, so this case must be caught at admission.
  */
 final class QuotaGrowthCheck implements AdmissionCheck {
     private static final String CONTAINERS_FIELD = "spec.template.spec.containers";
@@ -76,6 +77,11 @@ final class QuotaGrowthCheck implements AdmissionCheck {
         }
     }
 
+    /**
+     * Recomputes the usage of the placed replicas with the new per-pod request. A limit is violated
+     * only if the workload's usage of that resource grows, so a workload that is over quota can
+     * still shrink.
+     */
     private static List<StatusCause> quotaViolations(
             Input input, List<Document> quotas, ResourceVector newRequest) {
         ReservationTotals namespaceUsage = new ReservationTotals();

@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An admission check that denies a ProtectedApplication that would share a Lease with another.
- * Lease names are joined with hyphens, so {@code shop/eu-db} could otherwise fence the volumes of
- * {@code shop-eu/db}.
+ * An admission check that denies a ProtectedApplication that would share a Lease with another. Each
+ * group of an application's replicated volumes has a Lease, which names the member cluster that may
+ * write them. The Lease name joins namespace, application and group with hyphens, so {@code
+ * shop/eu-db} could otherwise fence the volumes of {@code shop-eu/db}.
  */
 final class VolumeLeaseConflictCheck implements AdmissionCheck {
     @Override

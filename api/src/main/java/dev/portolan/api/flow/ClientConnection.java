@@ -35,7 +35,8 @@ public final class ClientConnection {
     private final String address;
     private final AtomicInteger openRequests = new AtomicInteger();
 
-    // owned by the channel's event loop
+    // Owned by the channel's event loop. The count starts at the limit, so the first idle check
+    // closes a connection that has sent no request.
     private int idleChecks = MAX_IDLE_CHECKS;
     private boolean authenticated;
 

@@ -42,7 +42,8 @@ public final class RequestPermit implements AutoCloseable {
 
     /**
      * Charges the fixed request cost, or rejects the request before its body is buffered if it
-     * cannot execute in time.
+     * cannot execute in time. Only half of the user's limit on open requests is admitted; the other
+     * half is for requests that await their delayed rejection.
      */
     public void admit() {
         if (account.requests.isOverHalf()) {
@@ -78,8 +79,9 @@ public final class RequestPermit implements AutoCloseable {
     }
 
     /**
-     * Waits for a seat and for CPU budget, runs the work, and charges its CPU time. Rethrows the
-     * work's exceptions.
+     * Waits for CPU budget and for a seat, one of the user's slots for concurrent execution. Then
+     * runs the work and charges its CPU time. Administrators skip both waits. Rethrows the work's
+     * exceptions.
      */
     public <T> T execute(Supplier<T> work) throws InterruptedException {
         if (account.isAdministrator) {

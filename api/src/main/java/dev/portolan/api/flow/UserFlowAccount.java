@@ -11,7 +11,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The flow control state of one user on this node: open requests, watches, buffers and CPU budget.
- * Thread-safe.
+ * CPU time is charged to two token buckets: one limits the average rate, and a smaller one that
+ * refills faster paces bursts. Thread-safe.
  */
 final class UserFlowAccount {
     private static final Logger LOG = LoggerFactory.getLogger(UserFlowAccount.class);
@@ -30,7 +31,10 @@ final class UserFlowAccount {
     private static final int ADMINISTRATOR_FACTOR = 8;
     private static final long MAX_ADMINISTRATOR_WATCHES = 16_384;
 
-    /** The combined usage of all accounts that share a pool. */
+    /**
+     * The combined usage of a group of accounts, to which a total limit applies. Authenticated
+     * users, anonymous clients and administrators each have their own totals.
+     */
     record Totals(
             AtomicLong requests, AtomicLong watches, AtomicLong bodyBytes, AtomicLong outputBytes) {
         Totals() {
@@ -41,8 +45,8 @@ final class UserFlowAccount {
     final boolean isAdministrator;
 
     /**
-     * Open requests, excluding watches. The upper half of the limit is for requests whose rejection
-     * is pending.
+     * Open requests, excluding watches. Requests beyond half of the limit are rejected, but stay
+     * open until their deliberately delayed error response is sent.
      */
     final UserShare requests;
 

@@ -18,8 +18,8 @@ public record UserLimits(
     private static final int PEAK_BURST_DIVISOR = 20;
 
     /**
-     * Returns the limits that pace a user who spends saved CPU time, like the peak rate of RFC
-     * 2698.
+     * Returns the limits of a second token bucket, which is smaller and refills faster. Like the
+     * peak rate of RFC 2698, it keeps a user from spending the whole burst at once.
      */
     UserLimits peak() {
         return new UserLimits(

@@ -182,7 +182,8 @@ final class GrpcCallExecutor {
     }
 
     /**
-     * Returns the identity that a call acts as. Reads RoleBindings, so it must run under a permit.
+     * Returns the identity that a call acts as. Reads RoleBindings, so call it under flow control,
+     * which charges that work to the caller.
      */
     private UserIdentity impersonate(GrpcServerRequest<?, ?> call, UserIdentity caller) {
         Optional<UserIdentity> impersonated = Impersonation.fromHeaders(call.headers());
@@ -197,8 +198,9 @@ final class GrpcCallExecutor {
     }
 
     /**
-     * Opens a separate permit for the handler, which keeps running after the client cancels the
-     * call.
+     * Passes a call's request to the handler with a new flow control permit. The transport's own
+     * permit ends when the client cancels the call, but the handler keeps running and must still
+     * count against the user's limits.
      */
     private <Q> void onRequest(GrpcServerRequest<Q, ?> call, RequestHandler<Q> handler) {
         call.handler(request -> {

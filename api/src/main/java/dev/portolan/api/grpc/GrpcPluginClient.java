@@ -32,8 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The gRPC client for external placement plugins. Keeps one connection per plugin. A timeout or
- * error is logged and returned as a response without cluster results.
+ * The gRPC client for external placement plugins. A plugin's {@code Judge} method receives a
+ * workload and the candidate clusters, and scores or rejects each cluster for the scheduler. Keeps
+ * one connection per plugin. A timeout or error is logged and returned as a response without
+ * cluster results.
  */
 public final class GrpcPluginClient implements PlacementPluginClient, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPluginClient.class);

@@ -28,7 +28,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Conversions between the placement model and the protobuf messages of {@code PlacementService}.
+ * Conversions between the placement model and the protobuf messages of {@code PlacementService}. A
+ * plan is an uncommitted scheduling decision and a placement is a committed one; both become the
+ * same message. A share is one cluster's replica count, and a verdict holds one cluster's scores or
+ * the filter that rejected it.
  */
 final class PlacementProtos {
     private PlacementProtos() {}
@@ -99,6 +102,10 @@ final class PlacementProtos {
         return decision.build();
     }
 
+    /**
+     * Converts a proposal, whose moves run in batches called waves. Gains and costs are in score
+     * points.
+     */
     static RebalanceResponse toRebalanceResponse(RebalanceProposal proposal) {
         ObjectiveValue gain = proposal.before().minus(proposal.after());
         RebalanceResponse.Builder response =

@@ -158,6 +158,10 @@ final class ReplicaRpcHandler implements Service {
             sentRevision.set(revision.value());
         }
 
+        /**
+         * Sends the pending changes. Revision zero tells the client that the snapshot or batch
+         * continues in a later response.
+         */
         private void sendBatch(Revision revision) {
             responses.write(() ->
                     FollowResponse.newBuilder()
@@ -168,6 +172,12 @@ final class ReplicaRpcHandler implements Service {
             pendingBytes = 0;
         }
 
+        /**
+         * Repeats the last complete revision.
+         *
+         * @param unconfirmed true if this node has no contact with a quorum, so its state may be
+         *     stale
+         */
         void sendHeartbeat(boolean unconfirmed) {
             responses.write(() ->
                     FollowResponse.newBuilder()

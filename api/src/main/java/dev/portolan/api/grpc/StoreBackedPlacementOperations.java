@@ -245,6 +245,10 @@ public final class StoreBackedPlacementOperations implements PlacementOperations
         }
     }
 
+    /**
+     * Returns true if the stored placement already matches the dry run. The scheduler does not
+     * rewrite an unchanged decision, so waiting for a new one would only time out.
+     */
     private static boolean isSameDecision(Placement current, Plan planned) {
         return current.spec().clusters().equals(planned.clusters())
                 && current.spec().replicas() == planned.workload().replicas()

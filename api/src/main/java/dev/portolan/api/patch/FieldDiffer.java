@@ -130,6 +130,10 @@ final class FieldDiffer {
         }
     }
 
+    /**
+     * Compares the list items that have one key. Duplicates cannot be paired up, so they are added,
+     * modified or removed as a whole.
+     */
     private void compareItemsWithSameKey(
             Schema schema, List<JsonNode> before, List<JsonNode> after, List<PathElement> path) {
         if (before.size() <= 1 && after.size() <= 1) {

@@ -108,7 +108,11 @@ record FieldOwnership(SequencedMap<ManagerId, VersionedSet> byManager) {
         return new Outcome.Changed(pruned, claimed.releaseFromOtherManagers(manager, diff));
     }
 
-    /** Removes the previously applied fields that no manager owns any more. */
+    /**
+     * Removes the previously applied fields that no manager owns any more. The first pass removes
+     * everything that was previously applied, and the second adds back the fields that still have
+     * an owner. The last pass limits the removal to previously applied paths and their parents.
+     */
     private JsonNode prune(Schema schema, JsonNode merged, FieldSet previouslyApplied) {
         if (previouslyApplied.isEmpty()) {
             return merged;

@@ -20,7 +20,10 @@ import java.util.Optional;
 final class FieldRemover {
     private FieldRemover() {}
 
-    /** Returns a copy of the value without the given paths. */
+    /**
+     * Returns a copy of the value without the given paths. A nested map or list that loses all its
+     * entries becomes null; an emptied root becomes an empty object.
+     */
     static JsonNode remove(Schema schema, JsonNode value, FieldSet toRemove) {
         JsonNode remaining = visit(schema, value, toRemove);
         return remaining.isNull() ? JsonNodeFactory.instance.objectNode() : remaining;

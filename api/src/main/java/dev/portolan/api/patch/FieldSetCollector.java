@@ -48,6 +48,10 @@ final class FieldSetCollector {
         }
     }
 
+    /**
+     * Collects the paths below an object. Map entries and null or empty objects are always owned
+     * themselves; other declared fields contribute only the paths that their values yield.
+     */
     private void visitFields(ObjectSchema map, JsonNode value, List<PathElement> path) {
         for (Map.Entry<String, JsonNode> entry : value.properties()) {
             String name = entry.getKey();

@@ -67,6 +67,10 @@ public final class OidcTokenVerifier implements AutoCloseable {
         return parse(token).filter(this::lacksKey).isPresent() && keyRefresher.refresh(callback);
     }
 
+    /**
+     * Returns true if the token's signing key may be new. Without a key ID, a failed verification
+     * is the only sign of that.
+     */
     private boolean lacksKey(SignedJWT jwt) {
         String keyId = jwt.getHeader().getKeyID();
         return keyId == null

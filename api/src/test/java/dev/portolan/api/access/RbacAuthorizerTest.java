@@ -24,7 +24,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 import java.util.Map;
 
-/** Tests RBAC decisions against hand-written roles and bindings. */
+/**
+ * Tests RBAC decisions against hand-written roles and bindings. Some bindings are deliberately
+ * malformed or name a role that they cannot refer to; they must grant nothing and leave the other
+ * bindings working.
+ */
 final class RbacAuthorizerTest {
     private static final Namespace TEAM = new Namespace("team");
     private static final UserIdentity ALICE = new UserIdentity("alice", List.of("dev"));
@@ -147,6 +151,10 @@ final class RbacAuthorizerTest {
                 .contains("Binding \"own\" in \"team\" of Role \"one\" to User \"alice\"");
     }
 
+    /**
+     * A binding with a Placement is copied to member clusters, but still grants access to the
+     * control cluster.
+     */
     @Test
     void propagatedBindingStillAppliesLocally() {
         store.write(

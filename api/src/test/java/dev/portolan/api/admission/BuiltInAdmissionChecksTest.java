@@ -18,6 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests that admission denies objects that do not decode or that exceed a limit, but only warns
+ * about a policy whose targets do not exist yet. The checks see one Deployment, {@code shop/web},
+ * and one member cluster, {@code fra}.
+ */
 class BuiltInAdmissionChecksTest {
     private static final KindRegistry KINDS = KindRegistry.federation();
     private static final String POLICY =

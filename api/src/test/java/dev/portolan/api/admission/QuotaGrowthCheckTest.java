@@ -15,8 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tests against a quota of eight CPUs. The workload runs three replicas of one CPU each, and
- * another workload uses two CPUs.
+ * Tests that admission denies a larger pod request if the running replicas would then exceed the
+ * quota. A higher replica count is allowed, because the scheduler can hold back new replicas.
+ *
+ * <p>The quota is eight CPUs. The workload runs three replicas of one CPU each, and another
+ * workload uses two CPUs. The request {@code x} stands for an old pod template that cannot be
+ * parsed.
  */
 class QuotaGrowthCheckTest {
     private static final KindRegistry KINDS = KindRegistry.federation();

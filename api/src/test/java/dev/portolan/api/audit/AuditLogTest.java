@@ -46,6 +46,10 @@ class AuditLogTest {
                 .isEqualTo("rw-------");
     }
 
+    /**
+     * If long requests were truncated, a user could pad one to keep its real content out of the
+     * log.
+     */
     @Test
     void paddingHidesNeitherParametersNorTheBody() {
         List<String> lines = new ArrayList<>();

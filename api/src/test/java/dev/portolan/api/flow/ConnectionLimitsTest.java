@@ -11,6 +11,11 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+/**
+ * Tests that slow, idle or numerous connections cannot lock out other clients. A connection has 20
+ * s to start its first request, and may then stay 100 to 120 s without an open one. Until it sends
+ * an authenticated request, it counts as anonymous and can be evicted.
+ */
 class ConnectionLimitsTest {
     private static final UserIdentity ALICE = new UserIdentity("alice", List.of());
     private final ConnectionLimits limits = new ConnectionLimits();

@@ -17,6 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
+/**
+ * Tests that a heavy user, mallory, is throttled while alice is still served. Each user has a token
+ * bucket of CPU time, to which watches and stored bytes are also charged at an estimated cost.
+ */
 class FlowControlTest {
     private static final UserIdentity MALLORY = new UserIdentity("mallory", List.of());
     private static final UserIdentity ALICE = new UserIdentity("alice", List.of());
@@ -42,6 +46,9 @@ class FlowControlTest {
         assertThat(budget.delayNanos(112 * SECOND_NANOS)).isEqualTo(60 * SECOND_NANOS);
     }
 
+    /**
+     * A user who spends more than a twentieth of the burst at once is delayed, but not rejected.
+     */
     @Test
     void pacesAUserWhoSpendsSavedCpuTime() {
         var limits = new UserLimits(Duration.ofMillis(1), Duration.ofSeconds(10), 1, Duration.ZERO);
@@ -91,6 +98,10 @@ class FlowControlTest {
         }
     }
 
+    /**
+     * The limit is 16 MiB per user and six times that in total. Light users are exempt from the
+     * total.
+     */
     @Test
     void boundsBodiesInFlightPerUserAndInTotal() {
         RequestPermit first = open(MALLORY);
@@ -107,6 +118,7 @@ class FlowControlTest {
         open(ALICE).reserveInput(MIB);
     }
 
+    /** Streams are throttled above 8 MiB of unread output, and ordinary requests above 16 MiB. */
     @Test
     void throttlesUserWithTooMuchUnreadOutput() throws InterruptedException {
         RequestPermit watch = open(MALLORY);
@@ -123,6 +135,9 @@ class FlowControlTest {
         assertThatThrownBy(() -> write(MALLORY, 1)).hasMessageContaining("unread");
     }
 
+    /**
+     * Requests beyond 1024 are rejected with an error. Beyond 2048 they do not even get a permit.
+     */
     @Test
     void boundsOpenRequestsOfEachAnonymousAddress() {
         for (int i = 0; i < 1024; i++) {

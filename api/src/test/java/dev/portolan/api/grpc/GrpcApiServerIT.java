@@ -259,6 +259,10 @@ final class GrpcApiServerIT {
         awaitAlicePermitsReleased();
     }
 
+    /**
+     * Waits until alice can take her only watch and her whole 16 MiB input allowance, which shows
+     * that no earlier call still holds either.
+     */
     private void awaitAlicePermitsReleased() {
         await().atMost(TIMEOUT)
                 .ignoreException(ThrottledException.class)

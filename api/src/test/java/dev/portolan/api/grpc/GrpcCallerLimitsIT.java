@@ -34,7 +34,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 
-/** Tests that a caller escapes neither flow control nor the revocation of its access. */
+/**
+ * Tests that a caller cannot escape flow control by impersonating other users, or keep a watch open
+ * after losing its role or token. The server allows one watch per user and rechecks access every 20
+ * ms. A null status means that the call is still open.
+ */
 final class GrpcCallerLimitsIT {
     private static final ResourceKey BINDING =
             ResourceKey.of(ResourceType.CLUSTER_ROLE_BINDINGS, "all");

@@ -44,7 +44,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tests authentication and authorization of the gRPC APIs. */
+/**
+ * Tests authentication and authorization of the gRPC APIs. The editor has only the role {@code
+ * edit} in the namespace {@code shop}, and {@code fra} is the only member cluster.
+ */
 final class PlacementAccessIT {
     private static PlacementApiFixture federation;
     private static TestGrpcClient client;
@@ -232,6 +235,10 @@ final class PlacementAccessIT {
                 .isEqualTo(GrpcStatus.INVALID_ARGUMENT);
     }
 
+    /**
+     * A policy may select only kinds that its author may create, and the editor may not create
+     * RoleBindings.
+     */
     @Test
     void aPolicyInABatchIsAuthorizedLikeAnyOther() throws Exception {
         String policy =

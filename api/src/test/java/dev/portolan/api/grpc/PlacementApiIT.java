@@ -39,7 +39,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Tests the responses of {@code PlacementService} and the objects that its calls store, on a real
- * control node.
+ * control node. A stub scheduler places everything on the cluster {@code fra}.
  */
 final class PlacementApiIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -98,6 +98,10 @@ final class PlacementApiIT {
                 .toList();
     }
 
+    /**
+     * A reservation is a workload with an expiry annotation: it holds capacity but does not run.
+     * Placing it removes the annotation; release or expiry deletes the workload.
+     */
     @Test
     void reservationEndsWhenUsedReleasedOrExpired() throws Exception {
         ReserveResponse reserved = reserve("kept", 0);
@@ -131,6 +135,10 @@ final class PlacementApiIT {
         await().atMost(TIMEOUT).until(() -> federation.placement("over").isEmpty());
     }
 
+    /**
+     * If a workload is placed between a call's read and its write, the call must fail instead of
+     * stopping that workload.
+     */
     @Test
     void reserveAndReleaseSpareAWorkloadThatIsPlacedConcurrently() throws Exception {
         reserve("released", 60);

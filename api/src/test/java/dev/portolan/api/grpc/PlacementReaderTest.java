@@ -16,6 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests the start of a watch, which first sends all existing placements. All but the last carry
+ * revision zero, because a client that resumed from an earlier one would miss the rest.
+ */
 class PlacementReaderTest {
     @Test
     void onlyTheLastInitialDecisionOffersARevisionToResumeFrom() {

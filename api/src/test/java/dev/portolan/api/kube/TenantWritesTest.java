@@ -16,8 +16,12 @@ import java.util.Optional;
 
 /**
  * Tests that a tenant cannot gain permissions by writing objects that Portolan acts on with its own
- * credentials. In the namespace {@code default}, the user edda has the role {@code edit} and ada
- * has {@code admin}.
+ * credentials. For example, a placement policy copies the objects that it selects to member
+ * clusters, so it may use only clusters on which its recorded author has the RBAC verb {@code
+ * place}.
+ *
+ * <p>In the namespace {@code default}, the user edda has the role {@code edit} and ada has {@code
+ * admin}. The user root is a cluster administrator.
  */
 final class TenantWritesTest {
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
@@ -54,6 +58,10 @@ final class TenantWritesTest {
         expect(code, user, "POST", POLICIES, policy(apiVersion, kind, ""));
     }
 
+    /**
+     * Removing the policy would delete the quota from the members. The annotation {@code
+     * reserved-until} counts as a delete, because it makes an object expire.
+     */
     @Test
     void aTenantCannotRemoveThePolicyThatPropagatesItsQuota() {
         expect(201, "root", "POST", POLICIES, policy("v1", "ResourceQuota", ""));
@@ -122,6 +130,10 @@ final class TenantWritesTest {
                 .isEqualTo("ada");
     }
 
+    /**
+     * An editor who may use more clusters than the author leaves the author unchanged. If each may
+     * use a cluster that the other may not, the edit is denied.
+     */
     @ParameterizedTest
     @CsvSource({"fra lon, 200, edda", "fra, 200, ada", "lon, 403, edda"})
     void anEditNeverWidensAPolicy(String clustersOfAda, int code, String author) {
@@ -143,6 +155,10 @@ final class TenantWritesTest {
         assertThat(author()).isEqualTo("root");
     }
 
+    /**
+     * A copy of the permission, or a finalizer on a binding or policy, would keep it in effect
+     * after an administrator revokes it.
+     */
     @Test
     void aTenantCannotMakeItsPlacePermissionIrrevocable() {
         String finalizer = "{'metadata':{'finalizers':['example.org/keep']}}";
@@ -158,6 +174,10 @@ final class TenantWritesTest {
         expect(201, "ada", "POST", BINDINGS, binding("friend", "place-ada"));
     }
 
+    /**
+     * A workload follows its replicated volumes to their cluster. The application's status names
+     * that cluster, and so does a Lease that outlives the application.
+     */
     @Test
     void attachingToExistingVolumesNeedsThePlacePermissionOnTheirCluster() {
         String applications = PORTOLAN_API + "protectedapplications";
@@ -258,6 +278,10 @@ final class TenantWritesTest {
                 .contains("volume-default-eu-db-default");
     }
 
+    /**
+     * Portolan sends the credentials to the member's endpoint, so changing either needs permission
+     * to read the Secret.
+     */
     @Test
     void permissionToPatchAMemberDoesNotExposeItsCredentials() {
         String members = "/apis/portolan.dev/v1alpha1/memberclusters";

@@ -10,7 +10,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Map;
 
-/** Writes that must not remove or take over more than they name. */
+/**
+ * Tests that writes have no unintended effects, such as removing a namespace that still has
+ * objects, erasing a map, or taking over another manager's fields. Each test starts with a
+ * namespace that holds one Secret with a finalizer.
+ */
 class WriteIntegrityTest {
     private static final String SHOP = "/api/v1/namespaces/shop";
     private static final String SECRET = SHOP + "/secrets/a";

@@ -9,7 +9,10 @@ import java.util.Collections;
 import java.util.List;
 
 class FieldSetTest {
-    /** Walking each path from the root would compare 20 TB of text. */
+    /**
+     * Building a set must reuse the prefix that consecutive paths share. Walking each path from the
+     * root would compare 20 TB of text and exceed the timeout.
+     */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void comparesALongKeyOnceForAllPathsBelowIt() {

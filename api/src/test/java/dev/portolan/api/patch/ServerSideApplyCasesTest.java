@@ -22,7 +22,9 @@ import java.util.TreeMap;
 
 /**
  * Runs server-side apply cases recorded from kube-apiserver or extracted from the tests of
- * structured-merge-diff.
+ * structured-merge-diff. A case checks an object's field set, a diff, a merge, or a sequence of
+ * writes by several managers. The extracted cases come from an optional file outside the
+ * repository, and the list of known failures applies only if that file is present.
  */
 class ServerSideApplyCasesTest {
     private static final String SUITE = "smd";

@@ -25,7 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs strategic merge patch cases recorded from kubectl or extracted from Kubernetes' tests. */
+/**
+ * Runs strategic merge patch cases recorded from kubectl or extracted from Kubernetes' tests.
+ * Objects with a kind use the Pod schema, and the others use Kubernetes' test type {@code
+ * MergeItem}. A patch without an expected result must be rejected.
+ */
 class StrategicMergePatchCasesTest {
     private static final String SUITE = "strategic-patch";
 

@@ -12,6 +12,10 @@ import org.junit.jupiter.params.provider.FieldSource;
 import java.util.List;
 import java.util.Set;
 
+/**
+ * Tests both registries: {@code federation()} has the kinds of the control cluster, which runs no
+ * pods, and {@code member()} has those of a simulated member cluster.
+ */
 class KindRegistryTest {
     static final List<KindRegistry> REGISTRIES =
             List.of(KindRegistry.federation(), KindRegistry.member());

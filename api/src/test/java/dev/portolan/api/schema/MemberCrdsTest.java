@@ -6,6 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the ServiceExport and ServiceImport CRDs for member clusters. Portolan's bundled
+ * definitions use schema references and computed columns, which must be removed because a real
+ * kube-apiserver supports neither.
+ */
 class MemberCrdsTest {
     @Test
     void crdsUseNoPortolanExtensions() {

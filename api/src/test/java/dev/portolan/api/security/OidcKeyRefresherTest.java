@@ -13,6 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+/**
+ * Tests that at most 256 requests wait for an OIDC issuer's signing keys, since any client can
+ * cause such a wait by naming an unknown key. The issuer here accepts the connection and never
+ * responds.
+ */
 class OidcKeyRefresherTest {
     @Test
     void boundsRequestsWaitingForUnresponsiveIssuer() throws IOException {

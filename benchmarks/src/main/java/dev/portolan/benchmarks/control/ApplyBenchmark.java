@@ -29,8 +29,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A JMH benchmark of the state machine's cost per write: decoding a command and updating one of
- * many 256-byte objects. Use {@code -prof gc} to see allocations.
+ * A JMH benchmark of the Raft state machine's cost per write: decoding a command and updating one
+ * of many 256-byte objects. Use {@code -prof gc} to see allocations.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 
 /**
  * A benchmark of the startup of a new control cluster: three full daemons, started through {@code
- * ./portolan} with a class archive.
+ * ./portolan} with the JVM's archive of preloaded classes.
  */
 final class ClusterBootstrapBenchmark {
     private static final int NODES = 3;

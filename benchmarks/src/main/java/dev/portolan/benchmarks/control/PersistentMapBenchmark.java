@@ -24,8 +24,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A JMH comparison of the store's B+ tree with the sorted map of PCollections, for decision 0014.
- * Compare the medians, which are less sensitive to other load than the means.
+ * A JMH comparison of the store's B+ tree with the sorted map of PCollections, for decision record
+ * 0014 in {@code docs/decisions}. Compare the medians, which are less sensitive to other load than
+ * the means.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)

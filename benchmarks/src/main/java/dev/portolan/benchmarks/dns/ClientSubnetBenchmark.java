@@ -57,6 +57,9 @@ final class ClientSubnetBenchmark {
         return queries;
     }
 
+    /**
+     * Appends an OPT record with an ECS option for a /24 network, given as its first three bytes.
+     */
     private static byte[] withSubnet(byte[] query, int network) {
         ByteBuffer extended = ByteBuffer.allocate(query.length + 11 + 11).put(query);
         extended.put((byte) 0).putShort((short) 41).putShort((short) 1232).putInt(0);

@@ -26,9 +26,9 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A benchmark of a standalone resolver's startup: the time to its first response, and its
- * throughput two seconds later. The resolver loads its saved catalog and cannot reach a control
- * node.
+ * A benchmark of the startup of {@code portolan dns}, the standalone resolver: the time to its
+ * first response, and its throughput two seconds later. The resolver cannot reach a control node,
+ * and answers from its saved catalog of exported services.
  */
 final class ColdStartBenchmark {
     private static final double GOAL_SECONDS = 0.9;

@@ -266,7 +266,10 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
         return process.onExit().join().exitValue() == 0;
     }
 
-    /** Queries the first service, and returns the port if the response has an answer record. */
+    /**
+     * Queries the first service, and returns the port if the response has an answer record. Byte 7
+     * is the low byte of ANCOUNT.
+     */
     private static Optional<Integer> probe(int port) {
         byte[] query = SyntheticServices.query(1, 0);
         DatagramPacket response = new DatagramPacket(new byte[1232], 1232);

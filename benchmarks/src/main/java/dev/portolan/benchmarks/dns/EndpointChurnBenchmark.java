@@ -27,6 +27,9 @@ import java.util.concurrent.Future;
 /**
  * A benchmark of a saturated single-core DNS server with and without {@link EndpointChurn}. It
  * measures the loss of throughput, and the delay until a change appears in responses.
+ *
+ * <p>The server process changes endpoints only while a marker file exists. It also writes the
+ * current time into the address of one probe service, so that a response reveals its own age.
  */
 final class EndpointChurnBenchmark {
     private static final String COREFILE =

@@ -35,6 +35,10 @@ final class SyntheticServices {
 
     private SyntheticServices() {}
 
+    /**
+     * Writes the member clusters, the ServiceExports and the MemberServices. A MemberService
+     * reports the addresses of one service in one member.
+     */
     static void writeTo(InMemoryStore store) {
         for (int member = 0; member < MEMBERS; member++) {
             store.write(

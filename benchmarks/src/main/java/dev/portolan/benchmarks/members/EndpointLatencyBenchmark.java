@@ -9,7 +9,8 @@ import java.util.Random;
 
 /**
  * A benchmark of the time from an endpoint becoming ready in a member cluster until the control
- * store has it in a MemberService.
+ * cluster stores it in a MemberService. That object reports one service's endpoints in one member,
+ * and DNS answers are built from it.
  */
 final class EndpointLatencyBenchmark {
     private static final int WARM_UPS = 20;

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 
 /**
  * The suite {@code portolan bench members-lost}: the time from declaring a member cluster lost
- * until the others have all of its Deployments. Every workload starts on the lost member.
+ * until the others have all of its Deployments. The other members are tainted at first, so that
+ * every workload starts on the one that is then killed.
  */
 public final class LostMemberSuite implements BenchmarkSuite {
     private static final int MEMBERS = 10;

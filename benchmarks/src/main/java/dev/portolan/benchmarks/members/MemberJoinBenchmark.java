@@ -52,6 +52,11 @@ final class MemberJoinBenchmark {
         return millis;
     }
 
+    /**
+     * Returns true if the member is Ready and its status counts all nodes and pods. A node shape is
+     * a group of nodes with equal capacity. The pods count as foreign because Portolan did not
+     * place them.
+     */
     private static boolean hasFullInventory(StoredObject object) {
         MemberCluster member = MemberCluster.read(object.content());
         return member.isReady()

@@ -9,7 +9,8 @@ import java.util.Random;
 
 /**
  * A benchmark of the time from writing a Placement until its Deployment exists in the member
- * cluster.
+ * cluster. A Placement is a stored scheduling decision; the benchmark writes it directly, so
+ * scheduling time is excluded.
  */
 final class PropagationLatencyBenchmark {
     private static final int WARM_UPS = 10;

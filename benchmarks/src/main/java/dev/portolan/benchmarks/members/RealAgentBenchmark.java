@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * A benchmark of the agent in the real clusters of the {@link BenchmarkLab}: its idle CPU and
- * memory use, and the duration of a join.
+ * memory use, and the duration of a join. The agent is Portolan's pod in each member; it sends
+ * heartbeats and measures the latency to the other members.
  */
 record RealAgentBenchmark(BenchmarkLab lab, boolean quick) {
     private static final double GOAL_MEBIBYTES = 150;

@@ -39,15 +39,16 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A large set of simulated member clusters, reached over TLS. Each renews its agent's Lease at the
- * default interval. Latency probes are off, because probing all pairs would saturate the machine.
+ * A large set of simulated member clusters, reached over TLS. Each sends heartbeats by renewing a
+ * Lease at the default interval, as Portolan's agent pod does in a real member. Latency probes are
+ * off, because probing all pairs would saturate the machine.
  */
 final class SimulatedMembers implements AutoCloseable {
     static final String MEMBER_CLUSTERS = "/apis/portolan.dev/v1alpha1/memberclusters";
 
     /**
-     * The members of a fleet start concurrently. In larger fleets they would exceed their startup
-     * timeout.
+     * The number of members that are started concurrently, as one simulated fleet. In larger groups
+     * they would exceed their startup timeout.
      */
     private static final int FLEET_SIZE = 5;
 
@@ -131,7 +132,10 @@ final class SimulatedMembers implements AutoCloseable {
                         .count();
     }
 
-    /** A server builds its TLS context on first use. Hundreds at once would time out the probes. */
+    /**
+     * Performs one handshake, because a server builds its TLS context on first use. If hundreds did
+     * that at once, the daemon's probes would time out.
+     */
     private static void warmUp(SimulatedCluster member) {
         URI api = URI.create(member.apiUrl());
         var sockets =

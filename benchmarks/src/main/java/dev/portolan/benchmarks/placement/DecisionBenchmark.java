@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A single-threaded JMH benchmark of one scheduling decision with spread, latency and storage
- * rules. Each cluster has ten node shapes, and the calls cycle through 1,000 workloads.
+ * rules. Each cluster has ten node shapes (groups of nodes with equal capacity), and the calls
+ * cycle through 1,000 workloads.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)

@@ -19,7 +19,8 @@ import java.util.Random;
 
 /**
  * A deterministic generator of member clusters and workloads for the scheduler benchmarks. The
- * clusters span twenty regions and have ten node shapes each.
+ * clusters span twenty regions. Each has ten node shapes: groups of nodes with the same total and
+ * free capacity.
  */
 final class GeneratedFleet {
     private static final int NODE_SHAPES = 10;
@@ -91,7 +92,10 @@ final class GeneratedFleet {
         return requests;
     }
 
-    /** Generates a policy that spreads over regions and has clients in two random regions. */
+    /**
+     * Generates a policy that spreads over two or three regions, with one or two clusters in each.
+     * Its clients are in two random regions, weighted 60 to 40.
+     */
     PolicyFixture policy(String name) {
         return aPolicy(name)
                 .dividing(ReplicaRule.Division.Capacity)

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * A benchmark of the cost gap between the optimum and the placements of the scheduler and the
- * rebalancer.
+ * rebalancer. The problems are small generated federations that a mixed-integer solver has solved
+ * in advance. Cost is the objective that the rebalancer minimizes.
  *
  * <p>The gap is relative to the solver's lower bound, so it is never understated. Placements with a
  * violated constraint or an unplaced replica have no comparable cost, and are counted separately.

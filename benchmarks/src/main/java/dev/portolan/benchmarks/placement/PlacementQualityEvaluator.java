@@ -83,7 +83,10 @@ public final class PlacementQualityEvaluator {
         return workload.request().cpu().value() * workload.replicas();
     }
 
-    /** The plans made so far, and the capacity that they reserve on each cluster. */
+    /**
+     * The uncommitted scheduling decisions (plans) made so far, and the capacity that they reserve
+     * on each cluster. The batch optimizer uses this to withdraw plans and decide them again.
+     */
     private final class TentativePlacements implements BatchOptimizer.TentativeSchedule<Integer> {
         private final Scheduler scheduler = Scheduler.standard();
         private final FleetView emptyFleet = federation.view();

@@ -26,8 +26,8 @@ public final class SeededFederation {
     private static final int NODE_GIBIBYTES = 64;
 
     /**
-     * One workload in ten is pinned to the primary cluster of its volumes. These come first in the
-     * list.
+     * One workload in ten is pinned to its primary: the only cluster that may write its volumes.
+     * These workloads come first in the list.
      */
     private static final int STATEFUL_ONE_IN = 10;
 

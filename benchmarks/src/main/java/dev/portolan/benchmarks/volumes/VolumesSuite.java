@@ -34,6 +34,9 @@ import java.util.stream.Stream;
 /**
  * The suite {@code portolan bench volumes}: full and incremental volume replication from disk to
  * disk over loopback.
+ *
+ * <p>Replication copies generations: complete, numbered snapshots of a group of volumes. The epoch
+ * is the group's fencing token, and stays the same here because nothing fails over.
  */
 public final class VolumesSuite implements BenchmarkSuite {
     private static final GroupName GROUP = new GroupName(new Namespace("bench"), "db", "data");

@@ -10,6 +10,10 @@ import org.junit.jupiter.api.Test;
 import java.util.HashMap;
 import java.util.Map;
 
+/**
+ * Checks that each write of the churn benchmark changes its service. The store skips a write with
+ * unchanged content, so it would put no load on the DNS server.
+ */
 class EndpointChurnTest {
     @Test
     void noWriteRepeatsThePreviousContentOfItsService() {

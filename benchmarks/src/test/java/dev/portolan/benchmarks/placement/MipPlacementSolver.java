@@ -17,9 +17,10 @@ import java.util.Optional;
 /**
  * A mixed-integer program for the cheapest feasible placement of a {@link SeededFederation}.
  *
- * <p>An even division yields shares of two sizes. Binary variables say whether a cluster gets a
- * workload's larger share, its smaller share, or none. The quadratic utilization cost is
- * approximated from below by tangents, so the lower bound also holds for the true cost.
+ * <p>A share is the number of a workload's replicas on one cluster. An even division yields shares
+ * of two sizes, which differ by one. Binary variables say whether a cluster gets the larger share,
+ * the smaller share, or none. The quadratic utilization cost is approximated from below by
+ * tangents, so the lower bound also holds for the true cost.
  */
 final class MipPlacementSolver {
     private static final int TANGENTS = 60;
@@ -139,6 +140,11 @@ final class MipPlacementSolver {
         return chosen;
     }
 
+    /**
+     * Limits the use of each resource to what the cluster offers, and adds the utilization cost.
+     * Utilization is the higher of the used fractions of CPU and memory, which are the first two
+     * resources.
+     */
     private void addCapacityConstraints(int cluster) {
         ClusterSupply supply = objective.supply();
         double[] offered = supply.offered(cluster);

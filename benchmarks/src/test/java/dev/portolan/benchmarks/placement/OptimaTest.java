@@ -11,6 +11,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
+/**
+ * Checks that the recorded optima, the baseline of the placement quality benchmark, still match the
+ * problem generator and the cost function. Only the problems that were fastest to solve are solved
+ * again. A rebalancer result below a recorded lower bound would prove that bound wrong.
+ */
 class OptimaTest {
     private static final int CHECKED_SEEDS = 3;
     private static final long REBALANCE_STEPS = 100_000;

@@ -19,9 +19,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A tool that solves the seeds missing from {@code optima.tsv}. It runs only when selected by name,
- * takes a minute per hard seed, and can be interrupted and resumed. Seeds without a solution are
- * omitted.
+ * A tool that completes {@code optima.tsv}, the baseline of the placement quality benchmark. For
+ * each missing seed, it generates a placement problem and records the lowest cost that a solver
+ * finds. Seeds without a solution are omitted.
+ *
+ * <p>It runs only when selected by name, takes a minute per hard seed, and can be interrupted and
+ * resumed.
  */
 class SolveOptima {
     private static final Path FILE =

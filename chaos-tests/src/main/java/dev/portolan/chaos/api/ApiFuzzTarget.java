@@ -108,6 +108,10 @@ public final class ApiFuzzTarget {
         }
     }
 
+    /**
+     * Sends a request and checks three rules: the status is never 5xx; a rejected request, a read
+     * or a dry run does not change the store; and the kind can still be listed after a change.
+     */
     private void check(ServedKind kind, ApiRequest request) {
         Revision before = store.revision();
         int code = send(request);

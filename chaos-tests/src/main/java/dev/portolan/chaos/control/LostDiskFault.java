@@ -10,8 +10,11 @@ import java.util.SplittableRandom;
 
 /**
  * A fault that wipes a follower's disk and restarts it with its old configuration while the other
- * follower is down. The wiped node must be rejected and must not form a quorum with the leader. The
- * node is then replaced.
+ * follower is down. The wiped node has forgotten its votes and log entries, so it must be rejected
+ * and must not form a quorum with the leader. The node is then replaced.
+ *
+ * <p>Assumes the nodes 1, 2 and 3, whose numbers add up to 6. The Atomix engine cannot detect a
+ * lost disk, so there the node is only wiped.
  */
 final class LostDiskFault {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

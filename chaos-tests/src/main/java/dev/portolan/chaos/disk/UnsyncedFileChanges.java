@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * The unsynced changes to one file's content and size, collected per page while the undo log is
- * read.
+ * The unsynced changes to one file's content and size, which a simulated power cut may roll back.
+ * They are collected per page from the undo log, which records the bytes that each write replaced.
+ * A sync covers the changes before the log position {@code upTo}.
  */
 final class UnsyncedFileChanges {
     private static final int PAGE_BYTES = 4096;

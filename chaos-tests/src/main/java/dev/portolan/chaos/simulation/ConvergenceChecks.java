@@ -92,6 +92,12 @@ final class ConvergenceChecks {
         }
     }
 
+    /**
+     * Checks that no replica is missing while an eligible member has capacity for it. A share is
+     * the number of replicas on one member: in mode {@code Divide} the shares must add up to the
+     * workload's count, and otherwise each member needs the full count. A {@code maxClusters} of 0
+     * means no limit.
+     */
     private void checkDistribution(Placement placement, PlacementPolicy policy) {
         ReplicaRule rule = policy.spec().replicas();
         boolean divided = rule.mode() == ReplicaRule.Mode.Divide;

@@ -118,6 +118,11 @@ final class FleetModel {
         }
     }
 
+    /**
+     * Scales or deletes one workload in one member, by the production rule for moves. The rule
+     * needs every member's replica counts, because old replicas keep running until their
+     * replacements are ready.
+     */
     private void apply(
             MemberModel member, DesiredObject desiredObject, Placement placement, Instant now) {
         ResourceKey key = desiredObject.key();

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /**
  * A model of a member cluster, reduced to the parts that affect placement. Pods are assigned to
  * nodes first-fit and become ready after a short delay. A pod stays pending while no node has
- * capacity.
+ * capacity. A workload is identified by the key of its template, which is the Deployment stored in
+ * the control cluster.
  */
 final class MemberModel {
     static final List<String> PROVIDERS = List.of("aws", "azure", "onprem");

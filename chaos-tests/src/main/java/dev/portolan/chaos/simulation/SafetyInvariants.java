@@ -172,6 +172,10 @@ final class SafetyInvariants {
         return free;
     }
 
+    /**
+     * Returns the capacity that a placement occupies in a cluster: the larger of its reservation
+     * and its pods' reported usage, since pods can outlive the reservation.
+     */
     private static ResourceVector claim(Placement placement, ClusterName cluster) {
         ResourceVector observed =
                 placement.status().clusters().stream()

@@ -26,9 +26,10 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Drives one leader's scheduling loop in virtual time. Watch events arrive in order but delayed,
- * and effects take time. As with the production driver, the loop waits while its effects are in
- * flight.
+ * Drives one leader's scheduling loop in virtual time. The loop does no I/O: it returns effects,
+ * such as commits, which this class executes and whose results it feeds back. Watch events arrive
+ * in order but delayed, and effects take time. As with the production driver, the loop waits while
+ * its effects are in flight.
  */
 final class SimulatedLeader {
     private static final int REFUSED_ONE_IN = 6;

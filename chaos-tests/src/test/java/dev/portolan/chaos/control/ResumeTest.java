@@ -17,6 +17,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
+/**
+ * Tests {@code --resume} for long chaos runs. A seed is skipped only if its latest round passed,
+ * and a run that reaches its time limit exits with 3, so that it is not mistaken for a pass.
+ */
 class ResumeTest {
     @Test
     void skipsARoundOnlyIfItsLatestRunPassed(@TempDir Path directory) throws IOException {

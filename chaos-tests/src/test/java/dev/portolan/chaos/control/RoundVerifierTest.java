@@ -13,6 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+/**
+ * Tests the checks that end a fault injection round, with handwritten histories and two nodes. A
+ * lost write is reported once per node. A {@code unique-} key is written only once, while a {@code
+ * register-} key may also hold a later write whose response was lost.
+ */
 class RoundVerifierTest {
     private final ClientHistory history = new ClientHistory();
 

@@ -10,8 +10,10 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 /**
- * Tests that an annotation on a member cluster adopts the workloads that a lost control cluster
- * left there. The test creates those objects itself, because other tests share the control cluster.
+ * Tests adoption: a new control cluster takes over the workloads that a lost one left in a member,
+ * without restarting their pods. Objects labelled with another federation's ID are left alone until
+ * the MemberCluster has the annotation {@code portolan.dev/adopt}. The test creates the leftover
+ * objects itself, because other tests share the control cluster.
  */
 @EndToEnd
 class AdoptionIT {

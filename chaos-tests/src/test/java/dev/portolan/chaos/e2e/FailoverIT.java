@@ -20,7 +20,9 @@ import java.util.stream.IntStream;
 
 /**
  * Tests when replicas fail over and when they stay, with six replicas on three members and a policy
- * that fails over without delay.
+ * that fails over without delay. A member's {@code Ready} condition says whether the control
+ * cluster can use its API server, and {@code Serving} whether its workloads are believed to be
+ * running. Only {@code Serving=False} moves replicas.
  */
 @EndToEnd
 class FailoverIT {

@@ -13,7 +13,11 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** Tests that workloads start only where their volumes are, unless the policy opts out. */
+/**
+ * Tests that workloads start only where their volumes are, unless the policy opts out with {@code
+ * volumeAffinity: None}. A ProtectedApplication requests volume replication, which real members do
+ * not support yet, so its workload also stays with its data.
+ */
 @EndToEnd
 class PersistentDataIT {
 

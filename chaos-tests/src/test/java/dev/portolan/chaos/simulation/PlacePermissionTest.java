@@ -28,8 +28,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Tests the RBAC verb {@code place} in the real scheduling loop. The policy's author is in the
- * group {@code team}.
+ * Tests the RBAC verb {@code place} in the real scheduling loop. A policy acts with the permissions
+ * of the user recorded as its author, and may add replicas only to members on which that user has
+ * the verb. Here the author is in the group {@code team}.
  */
 final class PlacePermissionTest {
     @Test
@@ -83,6 +84,11 @@ final class PlacePermissionTest {
         });
     }
 
+    /**
+     * A ProtectedApplication replicates a workload's volumes. Its {@code preferredMember} is only
+     * the tenant's request, while {@code status.primary} names the member with the writable
+     * volumes, which the workload must follow.
+     */
     @Test
     void aPreferredMemberNeedsPermissionButAPromotedReplicaDoesNot() {
         asTenant(harness -> {
@@ -103,6 +109,10 @@ final class PlacePermissionTest {
         });
     }
 
+    /**
+     * A member lists under {@code status.adoptable} the replicas that an earlier control cluster
+     * left there. Taking them over must not bypass the verb.
+     */
     @Test
     void adoptionNeedsPermission() {
         asTenant(harness -> {

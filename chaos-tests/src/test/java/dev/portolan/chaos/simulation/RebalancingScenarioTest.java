@@ -16,7 +16,12 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/** Tests the moves that the rebalancer proposes for placements made by the real scheduling loop. */
+/**
+ * Tests the moves that the rebalancer proposes for placements made by the real scheduling loop. The
+ * division {@code Pack} asks for as few members as possible, so a split workload counts as a
+ * violation. Moves are grouped in waves that run one after another, here of at most two replicas
+ * each.
+ */
 final class RebalancingScenarioTest {
     @Test
     void movesAnotherWorkloadToConsolidateASplitOne() {

@@ -24,7 +24,10 @@ public final class ControlClient implements AutoCloseable {
         this.http = new KubeconfigTransport(kubeconfig);
     }
 
-    /** A response: its status, and the object or Status that came with it. */
+    /**
+     * An HTTP response with its status code and {@code Warning} headers. The body is the object, or
+     * a Kubernetes Status after a failure.
+     */
     public record Answer(int status, Document body, List<String> warnings) {
         public boolean isSuccess() {
             return status / 100 == 2;

@@ -41,8 +41,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * {@code portolan dns}: a standalone DNS resolver to run near a member cluster. It replicates the
- * service catalog from the control cluster and answers from its local copy. The copy is saved to
- * disk, so the resolver can restart while the control cluster is down.
+ * service catalog, which describes all exported services, from the control cluster and answers from
+ * its local copy. The copy is saved to disk, so the resolver can restart while the control cluster
+ * is down.
  */
 @Command(
         name = "dns",
@@ -107,7 +108,8 @@ public final class DnsCommand implements Callable<Integer> {
 
     /**
      * Serves queries as soon as the sockets are bound. The client of the control cluster is created
-     * afterwards, and only if the Corefile serves federated zones.
+     * afterwards, and only if the Corefile has federated zones, which are answered from the
+     * catalog. Any other Corefile needs no kubeconfig for the control cluster.
      */
     @Override
     public Integer call() throws Exception {

@@ -20,7 +20,8 @@ import java.util.concurrent.Callable;
 
 /**
  * {@code portolan rebalance}: moves replicas between clusters to improve the federation's total
- * placement score.
+ * placement score. Moves run in waves, one batch after another, to limit disruption. An omitted
+ * limit is sent as 0, which selects the server's default.
  */
 @Command(
         name = "rebalance",
@@ -69,7 +70,11 @@ public final class RebalanceCommand implements Callable<Integer> {
         return "rebalance started; follow it with: kubectl get rebalance " + name + " --watch\n";
     }
 
-    /** Formats a dry run: one row per proposed move, then a summary. */
+    /**
+     * Formats a dry run: one row per proposed move, then a summary. A move's gain and the cost of
+     * disrupting its replicas are both in score points. A move without a source places replicas
+     * that are now unplaced.
+     */
     static String report(RebalanceResponse response) {
         if (response.getMovesCount() == 0) {
             return "nothing to rebalance: no move gains more than it costs\n";

@@ -175,6 +175,10 @@ public final class DemoFederation implements AutoCloseable {
                 });
     }
 
+    /**
+     * Applies the numbered manifests in order. The file {@code 10-*} registers the members; later
+     * files wait for the members' latency measurements, on which placement depends.
+     */
     private void applyManifests() throws IOException, InterruptedException {
         KubectlApply kubectl = new KubectlApply(client);
         narrator.printStep("applying the manifests in " + options.manifests());

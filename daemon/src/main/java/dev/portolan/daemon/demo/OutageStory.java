@@ -22,6 +22,9 @@ import java.util.stream.Collectors;
  * DnsOrderingStory}, the cluster with the database's primary loses power (failover), returns
  * (failback), and is then paused and resumed (fencing). Every step is verified through the public
  * API, DNS queries and the data on disk.
+ *
+ * <p>The simulated database appends numbered lines to a journal file on its volume. Each line
+ * carries the writer's epoch, so the file reveals lost writes and writes by a deposed primary.
  */
 final class OutageStory {
     private static final String FRONTEND_HOSTNAME = "frontend.boutique.svc.clusterset.local";
@@ -59,7 +62,10 @@ final class OutageStory {
         this.clock = clock;
     }
 
-    /** The member that may write the database's volume, and its fencing epoch. */
+    /**
+     * The member that may write the database's volume, and its epoch: a fencing token that
+     * increases with every new primary.
+     */
     private record Primary(ClusterName member, Epoch epoch) {}
 
     /** Runs all steps, and returns true if every check passed. */
@@ -311,6 +317,10 @@ final class OutageStory {
                 .anyMatch(address -> world.ownsAddress(member, address));
     }
 
+    /**
+     * Returns true if another member holds a complete copy of the volume. A generation is a
+     * numbered snapshot, and 0 means that none has arrived.
+     */
     private boolean hasReplica() {
         return federation
                 .database()

@@ -142,7 +142,8 @@ final class StoryWorld {
     }
 
     /**
-     * Reads the database's journal from a member's disk. A missing file yields an empty journal.
+     * Reads the journal, in which the simulated database records its numbered writes, from a
+     * member's disk. A missing file yields an empty journal.
      */
     JournalCheck journal(ClusterName member) {
         Path file =

@@ -48,7 +48,7 @@ final class VolumeAgentProgram implements MemberProgram {
     /**
      * Creates the program.
      *
-     * @param dataDirectory the directory for the agent's epochs and snapshot generations; it
+     * @param dataDirectory the directory for the agent's fencing tokens and volume snapshots; it
      *     survives a simulated power failure
      */
     VolumeAgentProgram(

@@ -118,7 +118,8 @@ final class CoreDnsForwarding {
 
     /**
      * Triggers a rolling restart of CoreDNS unless it already runs with this version of its
-     * ConfigMap. Otherwise it would take up to two minutes to reload the mounted ConfigMap.
+     * ConfigMap. Otherwise it would take up to two minutes to reload the mounted ConfigMap. A null
+     * version removes the annotation that records it.
      */
     private void rollOut(@Nullable String version) {
         String annotation = "portolan.dev/corefile-version";

@@ -24,8 +24,9 @@ import java.util.stream.Stream;
  */
 final class JoinPlanner {
     /**
-     * The endpoint of a member in pull mode. Every API server's certificate includes this name, and
-     * the agent chooses the actual address.
+     * The endpoint of a member in pull mode, in which the control cluster reaches the API server
+     * through a tunnel that the member's agent opens. Every API server's certificate includes this
+     * name, and the agent chooses the actual address.
      */
     private static final String IN_CLUSTER_ENDPOINT = "https://kubernetes.default.svc";
 
@@ -65,6 +66,11 @@ final class JoinPlanner {
         checkIdentity();
     }
 
+    /**
+     * Checks that a cluster has one name in one federation. A cluster's ID is the UID of its {@code
+     * kube-system} namespace. A member whose status has no ID yet is recognised by the name that an
+     * earlier join recorded in the cluster.
+     */
     private void checkIdentity() {
         for (MemberCluster member : observed.members()) {
             String id = member.status().clusterId();
@@ -102,7 +108,11 @@ final class JoinPlanner {
                         .isPresent();
     }
 
-    /** Returns true if tokens that the ServiceAccount issued so far must stop working. */
+    /**
+     * Returns true if the tokens issued so far for Portolan's ServiceAccount in the member must
+     * stop working: the cluster is taken over from another federation, or switches from push to
+     * pull mode.
+     */
     boolean revokesEarlierTokens() {
         return observed.installed().isPresent()
                 && (previousInstallation().isEmpty()

@@ -60,9 +60,11 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
 
     /**
      * Deletes the propagated objects, and removes Portolan's labels and annotations from those that
-     * must stay.
+     * must stay. Namespaces and default ServiceAccounts stay, because the cluster's own users share
+     * them.
      *
-     * @param orphan true to keep all objects except those that Portolan derived itself
+     * @param orphan true to keep the users' objects, and delete only those that Portolan generated,
+     *     such as the Services of imports
      */
     void releaseObjects(boolean orphan) {
         int deleted = 0;

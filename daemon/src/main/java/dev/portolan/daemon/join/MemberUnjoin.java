@@ -44,7 +44,8 @@ public record MemberUnjoin(
                 .filter(ready -> ready.reason().equals("DuplicateCluster"))
                 .isPresent()) {
             unregister();
-            return; // everything in the cluster belongs to the other member
+            return; // The same cluster is also registered under another name, and its objects
+            // belong to that member.
         }
         Optional<ClusterClient> stored =
                 member.filter(found -> admin.isEmpty() && found.isReady()).flatMap(registry::open);

@@ -51,6 +51,10 @@ final class ControlWiring {
                 : options.withElectionTimeout(control.electionTimeout(), control.heartbeat());
     }
 
+    /**
+     * Returns the limits on the change history, from which watches resume, and on the requests that
+     * the store remembers to deduplicate retries.
+     */
     private static RetentionLimits limits(PortolanConfig.Control control) {
         return RetentionLimits.INITIAL
                 .withHistoryChanges(control.history())

@@ -18,7 +18,8 @@ import java.util.List;
 
 /**
  * An admission check that rejects a GlobalName or DNSEndpoint unless the DNS servers would serve
- * all its records.
+ * all its records. Both kinds claim DNS names. A claim fails if, for example, its zone is not
+ * delegated to the namespace, or another namespace owns the name.
  */
 record DnsNameAdmission(GlobalNameValidator nameReview) implements AdmissionCheck {
     /** Returns all admission checks of a control node, in execution order. */

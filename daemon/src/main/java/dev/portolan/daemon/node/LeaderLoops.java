@@ -125,7 +125,8 @@ final class LeaderLoops implements AutoCloseable {
     private void run() {
         try {
             FederationUid federation = initializeFederation();
-            if (!retryForever) { // a new node has only just received the state
+            if (!retryForever) { // Only a new node does not retry. It has just received the state,
+                // so check that it can decrypt the Secrets.
                 control.requireSecretKeys();
             }
             placementDriver.start();

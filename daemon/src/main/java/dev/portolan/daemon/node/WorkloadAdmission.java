@@ -5,7 +5,11 @@ import dev.portolan.api.kube.protocol.StatusCause;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.scheduler.loop.workload.WorkloadAdmissionCheck;
 
-/** An admission check that rejects a workload that the scheduling loop would skip as invalid. */
+/**
+ * An admission check that rejects a workload that exceeds the scheduler's limits, or that grows
+ * while the scheduling loop skips it as invalid. The loop does not update a skipped workload's
+ * capacity reservation, so a tenant could otherwise escape a quota.
+ */
 record WorkloadAdmission(WorkloadAdmissionCheck workloads) implements AdmissionCheck {
     @Override
     public AdmissionCheck.Review review(AdmissionCheck.Input input) {

@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A scheduling decision with every cluster's verdict, converted from the gRPC API's messages to
- * model types.
+ * A scheduling decision, converted from the gRPC API's messages to model types.
  *
  * @param basedOn the store revision that the scheduler read
+ * @param verdicts each cluster's scores, or the filter that rejected it
  */
 public record DecisionDetails(
         Revision basedOn, List<ClusterReplicas> clusters, List<PlacementVerdict> verdicts) {

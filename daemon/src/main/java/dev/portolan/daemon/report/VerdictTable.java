@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A table of the scheduler's verdicts with one row per cluster and one column per score, followed
- * by the reasons. Rows are ordered by assigned replicas and then by score; rejected clusters come
- * last.
+ * A table of the scheduler's verdicts, each of which holds one cluster's scores or the filter that
+ * rejected it. There is one row per cluster and one column per score, followed by the reasons. Rows
+ * are ordered by assigned replicas and then by score; rejected clusters come last.
  */
 public enum VerdictTable {
     /** Gives reasons only for the clusters that were rejected or got no replicas. */
@@ -52,6 +52,10 @@ public enum VerdictTable {
         return text.append(table(columns)).toString();
     }
 
+    /**
+     * Returns the numeric columns. FITS is the number of replicas that the cluster has capacity
+     * for; a negative value means that the cluster was rejected before they were counted.
+     */
     private static List<List<String>> numberColumns(List<PlacementVerdict> verdicts) {
         List<List<String>> columns = new ArrayList<>();
         columns.add(
@@ -101,7 +105,7 @@ public enum VerdictTable {
                 .orElse(NONE);
     }
 
-    /** Includes the two spaces before the column. */
+    /** Returns a column's width, including the two spaces before it. */
     private static int width(List<String> column) {
         return 2 + column.stream().mapToInt(String::length).max().orElse(0);
     }

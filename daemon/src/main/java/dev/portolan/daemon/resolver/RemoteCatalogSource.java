@@ -134,7 +134,8 @@ public final class RemoteCatalogSource implements CatalogListWatcher, AutoClosea
     }
 
     /**
-     * Opens a new stream and reads the initial state. Blocks until the gRPC client is available.
+     * Opens a new stream and reads the initial state, which may span several responses: all but the
+     * last have revision 0. Blocks until the gRPC client is available.
      */
     @Override
     public Listing list() throws InterruptedException {

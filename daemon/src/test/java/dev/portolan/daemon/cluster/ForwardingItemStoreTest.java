@@ -20,6 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
+/**
+ * Tests that each change reaches the DNS plugin's listener once and bypasses fabric8's event queue,
+ * which has no bound. A change that went through the queue would be recorded as {@code queued}.
+ */
 class ForwardingItemStoreTest implements KubernetesSource.Listener {
     private final List<String> events = new ArrayList<>();
 

@@ -17,6 +17,10 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+/**
+ * Tests the checks before a control node joins a running Raft cluster. The node needs a copy of the
+ * cluster's certificate authority, because no peer would trust one that it generated itself.
+ */
 class NodeJoinFilesTest {
     @TempDir private Path directory;
 

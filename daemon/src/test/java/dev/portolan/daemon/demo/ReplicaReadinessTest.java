@@ -16,6 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests how the demo decides that its sample shop is up. A ready replica counts only within its
+ * cluster's share, the number of replicas assigned there. Replicas left over from a move are
+ * surplus. The expected values are ready, desired and surplus.
+ */
 class ReplicaReadinessTest {
     private static final ClusterName FRA = new ClusterName("aws-frankfurt");
     private static final ClusterName LON = new ClusterName("gcp-london");

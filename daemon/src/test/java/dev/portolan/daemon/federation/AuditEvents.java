@@ -33,6 +33,10 @@ final class AuditEvents {
                         event.text("responseStatus", "code"));
     }
 
+    /**
+     * Returns the logged events of these responses, matched by {@code Audit-Id} and normalized so
+     * that Portolan's can be compared with kube-apiserver's.
+     */
     static List<Document> comparable(Path log, List<HttpResponse<String>> responses)
             throws IOException {
         List<Document> events = read(log);

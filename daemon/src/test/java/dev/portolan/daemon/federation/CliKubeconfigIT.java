@@ -361,6 +361,10 @@ class CliKubeconfigIT {
         }
     }
 
+    /**
+     * Returns the user name that the server sees when it is called with the fabric8 client that
+     * Portolan uses for member clusters.
+     */
     private static String asMember(Function<MemberClientFactory, KubernetesClient> open) {
         try (var clients = new MemberClientFactory(Duration.ofSeconds(30));
                 var client = open.apply(clients)) {

@@ -85,8 +85,8 @@ record ConfiguredNode(PortolanNode node, Path directory) {
     }
 
     /**
-     * Starts a node that trusts an issuer. {@code oidc} continues {@code api.oidc}, and {@code
-     * more} the section {@code api}.
+     * Starts a node that trusts an OIDC issuer. {@code oidc} adds fields to the setting {@code
+     * api.oidc}, and {@code extraYaml} continues the section {@code api}.
      */
     static ConfiguredNode startWithOidc(
             Path directory,

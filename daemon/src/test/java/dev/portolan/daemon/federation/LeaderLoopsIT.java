@@ -21,7 +21,11 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Map;
 
-/** Tests that a restarted node, which starts its loops in the background, reports their failure. */
+/**
+ * Tests that a restarted node reports a failure to start its control loops, such as member
+ * propagation. Such a node starts them in the background, and could otherwise become leader without
+ * them. The test provokes the failure by passing null as the loops' timing.
+ */
 class LeaderLoopsIT {
     @Test
     void reportsALoopThatCannotStart(@TempDir Path directory) throws IOException {

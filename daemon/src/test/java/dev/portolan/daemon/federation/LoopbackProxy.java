@@ -14,7 +14,9 @@ final class LoopbackProxy {
     private LoopbackProxy() {}
 
     /**
-     * Tunnels every host to loopback, and answers other requests with their path and credentials.
+     * Starts a proxy that tunnels every CONNECT request to loopback. Any other request gets a
+     * SelfSubjectReview whose user name echoes the request's path and credentials, so that a test
+     * can see what a client sent.
      */
     static HttpServer start(Vertx vertx) {
         NetClient client = vertx.createNetClient();

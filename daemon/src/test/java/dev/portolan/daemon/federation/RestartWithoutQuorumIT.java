@@ -100,7 +100,11 @@ class RestartWithoutQuorumIT {
         }
     }
 
-    /** Starts replicating the service catalog from a node, as a standalone resolver does. */
+    /**
+     * Starts replicating the service catalog from a node, as a standalone DNS resolver does. This
+     * follower takes no part in Raft. Its copy counts as confirmed until the node reports that it
+     * has no quorum.
+     */
     private RemoteCatalogSource startFollower(PortolanNode node) throws Exception {
         var caller =
                 CompletableFuture.completedFuture(

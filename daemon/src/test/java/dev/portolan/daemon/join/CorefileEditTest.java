@@ -6,6 +6,11 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
+/**
+ * Tests the edit with which {@code portolan join} makes a member's CoreDNS forward {@code
+ * clusterset.local}. The zone must never get two server blocks, or CoreDNS fails to start. k3s and
+ * AKS revert edits to the Corefile, so their import of custom files must be recognised.
+ */
 class CorefileEditTest {
     private static final String COREFILE =
             ".:5353 {\n    # clusterset.local is not served\n    kubernetes cluster.local\n}\n";

@@ -22,6 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests the settings that {@code portolan join} derives, and the joins that it rejects. The cluster
+ * with the ID {@code id} joins the federation {@code ours} as {@code fra}; {@code installed} holds
+ * the settings that an earlier join left in it.
+ */
 class JoinPlannerTest {
     private static final ClusterName NAME = new ClusterName("fra");
     private static final Kubeconfig CONTROL =
@@ -54,6 +59,10 @@ class JoinPlannerTest {
         assertThat(spec.networks()).containsExactly("10.0.0.5/32", "fd00::5/128", "10.244.0.0/24");
     }
 
+    /**
+     * The networks identify the member from which a DNS query comes, so an overlap would be
+     * ambiguous.
+     */
     @Test
     void leavesOutAPodSubnetThatAnotherMemberHas() {
         addMember("lon", "other", "networks: [10.244.0.0/16]");
@@ -61,6 +70,10 @@ class JoinPlannerTest {
         assertThat(spec().networks()).containsExactly("10.0.0.5/32", "fd00::5/128");
     }
 
+    /**
+     * Only in pull mode does the member's agent connect to the control cluster. An empty authority
+     * means the system's trust store.
+     */
     @Test
     void onlyPullModeNeedsAVerifiedControlCluster() {
         String yaml =

@@ -12,7 +12,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.time.Instant;
 import java.util.List;
 
+/** Tests the diagnoses that {@code portolan doctor} gives for a member cluster. */
 class MemberDoctorTest {
+    /**
+     * The control node's clock reads 100 before the member's is read, and 104 afterwards. Only the
+     * distance from that interval counts as skew, and 2 s are tolerated.
+     */
     @ParameterizedTest
     @CsvSource({
         "98, OK, within",

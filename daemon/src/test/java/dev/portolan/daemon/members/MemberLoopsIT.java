@@ -41,7 +41,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Tests the loops that connect to a member cluster, propagate objects and collect status, against
- * an {@link ApiOnlyMember}.
+ * an {@link ApiOnlyMember}. No scheduler runs, so the tests write Placements themselves. The
+ * template is the Deployment in the control cluster, which receives the status of its copy in the
+ * member.
  */
 @Timeout(90)
 class MemberLoopsIT {
@@ -278,6 +280,10 @@ class MemberLoopsIT {
         assertThat(fra.find(ResourceType.CONFIG_MAPS, "shop", "settings")).isPresent();
     }
 
+    /**
+     * Each object in a member records the Raft term of the leader that wrote it, so that a deposed
+     * leader cannot overwrite it.
+     */
     @Test
     void rejectsWriteFromLowerTerm() {
         fra.join(federation);

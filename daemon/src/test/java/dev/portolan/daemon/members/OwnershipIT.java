@@ -29,7 +29,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Checks which objects and values Portolan keeps or deletes in a member. */
+/**
+ * Tests which objects and values Portolan keeps or deletes in a member. A template is an object
+ * stored in the control cluster, and a copy is its counterpart in the member.
+ */
 class OwnershipIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(40);
 
@@ -50,6 +53,10 @@ class OwnershipIT {
         federation.close();
     }
 
+    /**
+     * The last Ingress is deleted while no leader runs. The new leader must still find its copy,
+     * through the list of applied types in the MemberCluster's status.
+     */
     @Test
     void aNewLeaderDeletesTheLastCopyOfAType() {
         ResourceType type = ResourceType.INGRESSES;
@@ -71,6 +78,10 @@ class OwnershipIT {
         await().atMost(AWAIT_TIMEOUT).until(() -> fra.find(type, "shop", "web").isEmpty());
     }
 
+    /**
+     * With {@code whenDeleted: Delete}, deleting the copy destroys its volumes. Losing only the
+     * Placement must not cause that.
+     */
     @Test
     void statefulSetThatOwnsClaimsIsScaledToZeroUntilItsTemplateIsDeleted() {
         ResourceType type = ResourceType.STATEFUL_SETS;

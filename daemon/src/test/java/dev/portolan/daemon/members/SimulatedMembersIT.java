@@ -47,8 +47,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Tests the member loops against three simulated clusters with working controllers and cross-region
- * latency.
+ * Tests the leader's loops that monitor members, propagate objects and collect status, against
+ * three simulated clusters with working controllers and cross-region latency. No scheduler runs, so
+ * the tests write Placements themselves. The template is the Deployment in the control cluster, and
+ * foreign usage is that of pods that Portolan did not place.
  */
 @Timeout(120)
 class SimulatedMembersIT {

@@ -41,7 +41,13 @@ import java.util.stream.IntStream;
 
 /**
  * Tests which namespace may publish which DNS name, through the admission and status of GlobalNames
- * and DNSEndpoints.
+ * and DNSEndpoints. A GlobalName publishes a service under a host name, and a DNSEndpoint lists
+ * plain records.
+ *
+ * <p>A ZoneDelegation lets namespaces ({@code *} for all) publish in a zone, and the most specific
+ * zone applies. A name belongs to the namespace whose object claimed it first. Records that would
+ * give control over another namespace's names, such as some wildcards, NS records and ACME
+ * challenges, are rejected too.
  */
 final class DnsNameOwnershipIT {
     private static final KindRegistry KINDS = KindRegistry.federation();

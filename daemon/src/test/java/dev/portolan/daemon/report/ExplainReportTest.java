@@ -21,6 +21,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests the output of {@code portolan explain}. A verdict holds one cluster's scores, or the filter
+ * that rejected it. The stored decision is from revision 17, and a dry run at revision 40 shows
+ * what the scheduler would decide now.
+ */
 class ExplainReportTest {
     private static final ClusterName FRA = new ClusterName("aws-frankfurt");
     private static final ClusterName TYO = new ClusterName("gcp-tokyo");

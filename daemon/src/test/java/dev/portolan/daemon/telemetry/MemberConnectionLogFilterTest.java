@@ -18,6 +18,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+/**
+ * Tests that the shipped logging configuration drops the errors that Vert.x logs for each stream
+ * when a member's connection breaks, since Portolan reports the outage itself. The filter
+ * recognises them by the logger and by an MDC entry on the member clients' event loop.
+ */
 class MemberConnectionLogFilterTest {
     @Test
     void dropsOnlyTheConnectionErrorsOfMemberClients(@TempDir Path directory) throws Exception {

@@ -85,7 +85,10 @@ public final class CatalogBuilder {
 
     private Revision builtRevision = Revision.ZERO;
 
-    /** Creates a builder with slow start disabled. */
+    /**
+     * Creates a builder without slow start, the ramp that gives a member a growing share of the DNS
+     * answers after it starts serving.
+     */
     public CatalogBuilder() {
         this(SlowStart.NONE);
     }

@@ -26,6 +26,7 @@ public final class CatalogCodec {
     /** Increment this when the encoding changes, and keep the previous version readable. */
     private static final int FORMAT_VERSION = 3;
 
+    /** The previous format, whose hash tables have no random seed. */
     private static final int UNSEEDED_FORMAT = 2;
 
     private CatalogCodec() {}

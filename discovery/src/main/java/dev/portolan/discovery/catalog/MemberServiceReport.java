@@ -155,7 +155,10 @@ record MemberServiceReport(
                 && sessionAffinitySeconds.equals(other.sessionAffinitySeconds);
     }
 
-    /** Computes {@link ServiceExporter#endpointPorts}. */
+    /**
+     * Returns the ports of a merged headless service that this member serves, with the numbers that
+     * its pods listen on. Empty if the merged ports apply unchanged.
+     */
     Optional<List<ServicePort>> endpointPorts(ExportConflicts.Resolution resolution) {
         if (!headless || (targetPorts.isEmpty() && resolution.conflicts().isEmpty())) {
             return Optional.empty();

@@ -197,7 +197,10 @@ public final class ServiceCatalog {
                 && members.equals(other.members);
     }
 
-    /** Returns true if slow start may make answers depend on {@link RoutingPreference#slot}. */
+    /**
+     * Returns true if a member may be in slow start, during which it appears in only some answers.
+     * Answers then depend on {@link RoutingPreference#slot}, which divides queries into ten groups.
+     */
     public boolean isSlowStartActive() {
         return members.isSlowStartActive();
     }

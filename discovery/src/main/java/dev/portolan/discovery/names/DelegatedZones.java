@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * All ZoneDelegations, indexed by zone. Names are in lower case and without the last dot.
- * Immutable.
+ * All ZoneDelegations, indexed by zone. A ZoneDelegation allows namespaces to publish names in a
+ * DNS zone; it creates no NS records. Names are in lower case and without the last dot. Immutable.
  */
 final class DelegatedZones {
     /** The service discovery zones, which cannot be delegated. */
@@ -36,7 +36,10 @@ final class DelegatedZones {
         return namespacesByZone.containsKey(name) || zoneAncestors.contains(name);
     }
 
-    /** Returns the reason why the delegations forbid a claim, or empty if they allow it. */
+    /**
+     * Returns the reason why a namespace may not publish the name that it claims, or empty if it
+     * may.
+     */
     Optional<String> denialReason(NameClaim claim) {
         String name = claim.name();
         String namespace = claim.source().namespace().name();

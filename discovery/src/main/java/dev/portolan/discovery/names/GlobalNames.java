@@ -18,8 +18,13 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The names outside the cluster set, each with one owning namespace. Hostnames are in lower case
- * and without the last dot. Immutable once {@link GlobalNamesBuilder} has returned it.
+ * The DNS names that tenants publish outside {@code clusterset.local}. Each GlobalName (a hostname
+ * for an exported service) and each entry of a DNSEndpoint (static records) is a <i>claim</i> to a
+ * name. The first namespace with a claim in a <i>branch</i>, a subtree directly below the zone
+ * apex, owns that branch.
+ *
+ * <p>Hostnames are in lower case and without the last dot. Immutable once {@link
+ * GlobalNamesBuilder} has returned it.
  */
 public final class GlobalNames {
     public static final GlobalNames NONE = new GlobalNames(new DelegatedZones(List.of()));
@@ -223,6 +228,10 @@ public final class GlobalNames {
         return Optional.empty();
     }
 
+    /**
+     * Returns true for record sets of the same type with different set identifiers. Such CNAMEs may
+     * share a name.
+     */
     private static boolean areAlternatives(NameClaim claim, NameClaim other) {
         return claim instanceof NameClaim.OfRecords first
                 && other instanceof NameClaim.OfRecords second

@@ -17,7 +17,10 @@ import java.util.OptionalDouble;
  * Orders the member clusters that export a service, and selects the ones for a DNS answer.
  *
  * <p>The order is by health tier, then lowest latency, then most ready endpoints, then name.
- * Latency is rounded to milliseconds so that jitter does not reorder members. Stateless.
+ * Latency is rounded to milliseconds so that jitter does not reorder members.
+ *
+ * <p>To split traffic, queries are spread evenly over ten <i>slots</i>. A member in slow start with
+ * a share of three tenths counts as healthy only in slots 0 to 2. Stateless.
  */
 public final class ExporterSelector {
     private ExporterSelector() {}

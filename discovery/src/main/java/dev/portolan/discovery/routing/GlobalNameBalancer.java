@@ -14,8 +14,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Applies the load-balancing strategy of a GlobalName to choose the gateway addresses for one
- * query. Stateless.
+ * Chooses the gateway addresses for one query of a GlobalName, which publishes an exported service
+ * under a hostname of the user's choice. Its load-balancing strategy picks among the exporting
+ * members that the health ranking has marked as chosen. Stateless.
  */
 public final class GlobalNameBalancer {
     /** The sticky strategy treats a /24 (IPv4) or /56 (IPv6) as one client. */

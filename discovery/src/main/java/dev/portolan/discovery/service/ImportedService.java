@@ -60,8 +60,8 @@ public record ImportedService(
     }
 
     /**
-     * Returns true if slow start makes the answer depend on the query's slot. Always false for a
-     * headless service, whose clients need all endpoints.
+     * Returns true if an exporter's traffic is still ramping up, so that it appears in only some
+     * answers. Always false for a headless service, whose clients need all endpoints.
      */
     public boolean isInSlowStart() {
         if (type == ImportType.HEADLESS) {

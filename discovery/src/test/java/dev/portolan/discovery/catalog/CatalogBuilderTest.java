@@ -42,6 +42,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
+/**
+ * Tests how stored objects become the catalog that DNS answers from. A MemberService is one
+ * member's report of a service. A stored ServiceExport exports the service from every member that
+ * has it, and {@code exportedAt} in a report exports it from that member alone.
+ */
 class CatalogBuilderTest {
     private static final ServiceName CART = ServiceName.of("boutique", "cart");
     private static final ClientLocation IN_FRA =
@@ -251,6 +256,10 @@ class CatalogBuilderTest {
         put(MEMBER_CLUSTERS, memberJson("dub", "True", recoveredAt));
     }
 
+    /**
+     * Returns, for each exporter in name order, the number of DNS answers out of ten that may
+     * include it. Slow start raises this from 1 to 10 after a member recovers.
+     */
     private List<Integer> shares(Instant now) {
         return builder
                 .build(new Revision(revision), now)

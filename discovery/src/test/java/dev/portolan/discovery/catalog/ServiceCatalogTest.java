@@ -28,6 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests the addresses that a multi-cluster service resolves to. A client inside a member gets the
+ * virtual IP of the local ServiceImport. Other clients get the gateways, the proxies at the edge of
+ * the exporting members.
+ */
 class ServiceCatalogTest {
     private static final ServiceName CART = ServiceName.of("boutique", "cart");
     private static final ClientLocation IN_FRA =

@@ -11,6 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests that traffic follows a member's Serving condition rather than Ready, because pods keep
+ * running while the API server is unreachable. Such an outage must not restart slow start, the
+ * traffic ramp that begins at {@code servingSince}.
+ */
 class MemberAvailabilityTest {
     @ParameterizedTest
     @CsvSource({"True, true", "Unknown, false", "False, false"})

@@ -12,6 +12,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests the traffic ramp of a member that starts serving. Its share is the number of DNS answers
+ * out of ten that may include it. The ramp applies only if another member is warm: it has finished
+ * its own ramp, and can take the remaining clients.
+ */
 class SlowStartTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final SlowStart SLOW = new SlowStart(Duration.ofSeconds(30));

@@ -20,6 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+/**
+ * Tests the choice and order of members in a DNS answer: only the best health tier is chosen,
+ * nearest first.
+ *
+ * <p>{@code exportedBy} takes the member, its readiness, its ready and total endpoints, and its
+ * gateway. {@code RoutingPreference} takes the load percentage that counts as overloaded, and the
+ * query's slot, one of ten groups over which queries are spread.
+ */
 class ExporterSelectorTest {
     private static final Optional<ClusterName> FROM_DUB = Optional.of(new ClusterName("dub"));
     private static final LatencyMatrix LATENCY =

@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 
 /**
  * The default Corefile, used if the settings specify none. Serves {@code clusterset.local},
- * GlobalNames, health, readiness and metrics.
+ * GlobalNames, health, readiness and metrics. A GlobalName is an object that publishes a service in
+ * one of the operator's own zones.
  *
  * @param listen the address for DNS over UDP and TCP
  * @param health the address for {@code /health}

@@ -63,7 +63,8 @@ import java.util.Optional;
 /**
  * The built-in plugins, in the chain order of CoreDNS 1.14.7 ({@code plugin.cfg}). {@code
  * multicluster}, {@code portolan} and {@code globalname} take the position of CoreDNS's external
- * multicluster plugin. {@code strict} precedes all plugins that it affects.
+ * multicluster plugin. {@code strict} makes other plugins follow the RFCs where CoreDNS does not,
+ * so it is set up first.
  */
 public final class BuiltInDnsPlugins {
     private BuiltInDnsPlugins() {}

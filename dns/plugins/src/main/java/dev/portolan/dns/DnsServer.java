@@ -28,8 +28,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * The entry point of the DNS server. Serves a Corefile from this node's copy of the federation's
- * state, and keeps answering from the last service catalog if the control cluster is unavailable.
+ * The entry point of the DNS server. Serves a Corefile, and answers multi-cluster queries from the
+ * service catalog: this node's in-memory copy of all exported services. Keeps answering from the
+ * last catalog if the control cluster is unavailable.
  */
 public final class DnsServer implements AutoCloseable {
     private final CorefileServer server;
@@ -166,8 +167,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Returns true if the active Corefile serves federation records. If not, the control cluster
-     * need not be watched.
+     * Returns true if a plugin of the active Corefile answers from the service catalog. If not, the
+     * control cluster need not be watched.
      */
     public boolean isFederated() {
         return server.context().isFederated();

@@ -32,6 +32,10 @@ import java.util.SplittableRandom;
 /**
  * Repeats queries from several member clusters, and checks that caching never returns a stale
  * answer or one meant for another cluster.
+ *
+ * <p>The source address identifies the client's cluster. If that cluster has a local IP for the
+ * imported service, the client gets it. Otherwise it gets the gateways (edge proxies) of the
+ * exporting clusters, nearest first.
  */
 @Timeout(60)
 class ClusterSetCachingIT {

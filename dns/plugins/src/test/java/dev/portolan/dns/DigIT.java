@@ -29,7 +29,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Tests cluster set DNS end to end with {@code dig}. */
+/**
+ * Tests the Multi-Cluster Services zone {@code clusterset.local} end to end with {@code dig}.
+ *
+ * <p>A client whose source address ({@code -b}) is in a member's network gets that member's local
+ * IP for the imported service. Other clients get the members' gateways (edge proxies), ordered by
+ * latency from {@code dub}, the member that is configured as nearest to this server.
+ */
 @Timeout(60)
 class DigIT {
     private static final String COREFILE =

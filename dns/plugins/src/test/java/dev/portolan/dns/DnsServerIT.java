@@ -34,7 +34,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Tests startup, Corefile reloads and forwarding over real sockets. */
+/**
+ * Tests startup, Corefile reloads and forwarding over real sockets. Also checks that without a Raft
+ * quorum the server keeps answering from its copy of the exported services (the catalog), with a
+ * capped TTL and an Extended DNS Error that marks the answer as stale.
+ */
 @Timeout(60)
 class DnsServerIT {
     @TempDir Path directory;

@@ -29,12 +29,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Validates this server's DNSSEC responses with delv and with BIND as a recursive resolver. */
+/**
+ * Validates this server's DNSSEC responses with delv and with BIND as a recursive resolver. Some
+ * tests also run with the {@code strict} directive, which follows the RFCs where CoreDNS does not.
+ */
 @Timeout(180)
 class DnssecValidationIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    /** The expected delv result for each query. */
+    /**
+     * The expected delv result for each query: a validated answer (valid), a validated proof of
+     * nonexistence (denied), or an insecure answer (unsigned). A CNAME whose target lacks the data
+     * is both valid and denied.
+     */
     private static final String VERDICTS =
             """
             example              SOA    valid

@@ -31,7 +31,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Tests DNS extensions with dig and kdig, and DNS cookie interoperability with BIND. */
+/**
+ * Tests DNS extensions with dig and kdig, and DNS cookie interoperability with BIND. The zone
+ * {@code example.strict} serves the same file as {@code example.org}, but with the {@code strict}
+ * directive, which follows the RFCs where CoreDNS does not.
+ */
 @Timeout(120)
 class ProtocolExtensionsIT {
     private static final String SECRET = "e5e973e5a6b2a43f48e7dc849e37bfcf";

@@ -34,7 +34,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Tests the response cache with repeated UDP queries. */
+/**
+ * Tests the UDP listener's cache of encoded responses, which is separate from the {@code cache}
+ * plugin. An entry ignores TTLs and is valid until the data of its server block changes. A response
+ * that needed an internal lookup, such as for a CNAME target, may depend on another block and must
+ * not be cached.
+ */
 @Timeout(120)
 class ResponseCacheIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -245,6 +245,10 @@ class TransportsIT {
         return Stream.concat(Arrays.stream(first), Arrays.stream(extra)).toArray(String[]::new);
     }
 
+    /**
+     * Returns the serial number of a listener's certificate. The test CA counts up from its own
+     * serial, 01.
+     */
     private String certificateSerial(String scheme) throws Exception {
         ExternalPrograms.require("openssl");
 

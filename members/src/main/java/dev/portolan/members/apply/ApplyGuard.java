@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether an apply may overwrite an existing object in a member cluster, based on its owner
- * and revision. Pure.
+ * Decides whether an apply may overwrite an existing object in a member cluster. An object of this
+ * federation (this control cluster and its members) is overwritten unless it has a newer revision.
+ * Any other object must be released for adoption by an annotation, except that fields may be added
+ * to a Namespace or default ServiceAccount that no federation manages. Pure.
  *
  * @param adoptionAllowed whether the MemberCluster allows adopting objects of other federations
  */
@@ -73,7 +75,8 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adoptionAllowed)
     /**
      * Keeps the replica count of an autoscaler. Omitting the field would reset it to 1 while
      * Portolan is its only manager. A count of 0 is replaced, because it turns the autoscaler off.
-     * A share that grows above the count replaces it once, so that moved replicas start here.
+     * If the member's share (the replicas that the scheduler assigns to it) grows above the count,
+     * it replaces the count once, so that moved replicas start here.
      */
     @Override
     public Document retainMemberFields(Document body, Document existing) {

@@ -26,6 +26,11 @@ import java.util.function.BiConsumer;
 /**
  * Compares the desired state with a member cluster's objects, and plans the applies and deletes.
  * Deterministic; not thread-safe.
+ *
+ * <p>A <i>template</i> is an object in the control cluster, a <i>copy</i> is its counterpart in the
+ * member, and a <i>share</i> is the number of replicas assigned to the member. <i>Derived</i>
+ * objects, such as service imports, have no template. While a workload moves away, its copy scales
+ * down only as replicas become ready elsewhere.
  */
 final class ApplyPlanner {
     private final FederationUid federation;
@@ -264,6 +269,10 @@ final class ApplyPlanner {
                 new ApplyPlan.Apply(key, body, text, Optional.ofNullable(live), autoscaled));
     }
 
+    /**
+     * Returns a reason if the manifest has changed or the live object has drifted from it. A new
+     * leader has no drift baseline, so it ignores only the zero values that API servers drop.
+     */
     private static Optional<String> reasonToApply(
             Input input, ResourceKey key, Document body, Document live, boolean autoscaled) {
         if (!ManagedMetadata.contentDigest(live).equals(ManagedMetadata.contentDigest(body))) {

@@ -8,8 +8,8 @@ import dev.portolan.model.resource.ResourceType;
 
 /**
  * Protects the PersistentVolumeClaims of a StatefulSet with {@code whenDeleted: Delete} that is no
- * longer placed on a member. The member's copy is scaled to zero, and deleted only with the
- * template. Pure.
+ * longer placed on a member. The member's copy is scaled to zero, and deleted only when its
+ * template, the original in the control cluster, is deleted. Pure.
  *
  * <p>Switching to {@code Retain} before a delete is not enough: Kubernetes updates the owner
  * references only of claims that have a pod.

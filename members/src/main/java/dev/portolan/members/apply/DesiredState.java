@@ -22,9 +22,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The objects that all member clusters should have according to the current Placements. Immutable.
+ * The objects that all member clusters should have according to the current Placements. A Placement
+ * is the scheduler's decision for one template, an object stored in the control cluster; it assigns
+ * each member a share of the replicas. Immutable.
  *
- * @param byKey the placed templates and their dependencies
+ * @param byKey the placed templates and their dependencies, such as mounted ConfigMaps
  * @param templateExists tests whether a template exists, placed or not
  * @param namespaces the Namespace objects of the templates in {@code byKey}
  * @param holds the namespaces in which applies or deletes are suspended
@@ -58,7 +60,8 @@ public record DesiredState(
 
     /**
      * Merges the Placements. A template that is both placed and a dependency goes to the union of
-     * the members. Templates that no longer exist are skipped.
+     * the members. Templates that no longer exist, only reserve capacity, or are in {@code
+     * portolan-system} are skipped.
      *
      * @param definitions the CustomResourceDefinitions stored in the control cluster
      */

@@ -11,7 +11,9 @@ import java.util.Set;
 
 /**
  * The rules that prevent a propagated Job from running twice when it moves between member clusters
- * or has finished. Pure.
+ * or has finished. Each assigned member runs a copy of the template, the Job in the control
+ * cluster, whose status records where it has finished. Once there are as many results as assigned
+ * members, no further copy starts. Pure.
  */
 final class JobRunOnceRule {
     private JobRunOnceRule() {}

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Prepares a template for propagation by removing its status and server-generated metadata. Node
- * ports and volume names are kept, because a stored template has them only if its author set them.
- * Pure.
+ * Prepares a template, an object stored in the control cluster, for applying to members by removing
+ * its status and server-generated metadata. Node ports and volume names are kept, because a stored
+ * template has them only if its author set them. Pure.
  */
 final class TemplateSanitizer {
     private static final List<String> SERVER_METADATA =
@@ -55,7 +55,8 @@ final class TemplateSanitizer {
                 removeAll(metadata, "annotations", SERVER_ANNOTATIONS);
                 // A template must not impersonate an object that Portolan generates.
                 removeAll(metadata, "labels", Set.of(ManagedMetadata.DERIVED));
-                // Only the member may consent to adoption.
+                // This annotation lets Portolan take over an existing object, so only the member
+                // may set it.
                 removeAll(metadata, "annotations", Set.of(WorkloadAdoption.ANNOTATION));
             }
             switch (template.kind()) {

@@ -14,9 +14,10 @@ public final class WorkloadMoveRule {
     private WorkloadMoveRule() {}
 
     /**
-     * Returns the number of replicas that a member should run now. It exceeds the member's share
-     * while the replicas of other members are not ready. A workload that writes to volumes drops to
-     * its share immediately, because it must not run alongside its replacement.
+     * Returns the number of replicas that a member should run now. This exceeds its share, the
+     * number that the scheduler has assigned to it, while the replicas of other members are not
+     * ready. A workload that writes to volumes drops to its share immediately, because it must not
+     * run alongside its replacement.
      *
      * @param copies the current counts in each Ready member
      */
@@ -45,7 +46,7 @@ public final class WorkloadMoveRule {
      * {@code member}.
      *
      * @param copies the current counts in each Ready member; an unreachable member is not waited
-     *     for, and is fenced by the volume's epoch instead
+     *     for, because fencing it is left to volume replication
      */
     static Optional<ClusterName> blockingMember(
             DesiredObject desired,

@@ -20,9 +20,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A connection to one member cluster, with API discovery, reads, and writes that are fenced by the
- * leader's term. Calls block, and throw {@link MemberException} if the member is unreachable or
- * rejects the request. Thread-safe.
+ * A connection to one member cluster, with API discovery, reads and fenced writes. Each apply
+ * records the leader's Raft term on the object, and a write with an older term is refused, so a
+ * deposed leader cannot overwrite its successor. Calls block, and throw {@link MemberException} if
+ * the member is unreachable or rejects the request. Thread-safe.
  */
 public final class MemberConnection implements AutoCloseable {
     private static final int MAX_CONFLICT_ATTEMPTS = 4;

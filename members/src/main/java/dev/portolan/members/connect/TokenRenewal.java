@@ -21,8 +21,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The leader's loop that renews the tokens of members in push mode. In pull mode the agent renews
- * them. The old token stays valid until it expires, so a renewal that fails halfway loses nothing.
+ * The leader's loop that renews the ServiceAccount tokens of the members that it connects to
+ * directly (push mode). If a member's agent opens the connection (pull mode), the agent renews the
+ * token. The old token stays valid until it expires, so a renewal that fails halfway loses nothing.
  */
 public final class TokenRenewal {
     /**

@@ -32,8 +32,8 @@ public final class ImportPlanner {
             List.of("multicluster.x-k8s.io/v1beta1", "multicluster.x-k8s.io/v1alpha1");
 
     /**
-     * Limits one member to an eighth of a namespace's budget, so that imports do not fill its
-     * informer caches.
+     * A namespace's budget is divided by the number of members, but at least by this, so that in a
+     * small federation imports do not fill a member's informer caches.
      */
     private static final int MIN_BUDGET_DIVISOR = 8;
 
@@ -138,6 +138,10 @@ public final class ImportPlanner {
         return derived;
     }
 
+    /**
+     * Replaces a namespace's planned imports with the member's existing ones, so that they are
+     * neither updated nor deleted.
+     */
     private void freeze(
             Namespace namespace, Importer importer, Map<ResourceKey, Document> derived) {
         derived.keySet().removeIf(key -> key.namespace().equals(namespace));

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Builds {@code MemberCluster.status.volumeClaims} from a member's PersistentVolumeClaims. Pure.
+ * Builds {@code MemberCluster.status.volumeClaims} from a member's PersistentVolumeClaims, so that
+ * the scheduler knows where a workload's data is. Pure.
  */
 final class BoundClaims {
     /** The maximum size of the list as JSON: about 10,000 names. */
     private static final int MAX_BYTES = 256 * 1024;
 
+    /** The wildcard that replaces an oversized list, and means that any claim may exist. */
     private static final List<String> UNLISTED = List.of(MemberCluster.Status.UNLISTED);
 
     private BoundClaims() {}

@@ -12,17 +12,25 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The memory budget of one member cluster's informer caches. A namespace whose usage across all
- * members reaches half of this budget is <i>truncated</i>: the caches of its large types stop
- * growing, so that other namespaces can still be observed. Thread-safe.
+ * The memory budget of one member cluster's informer caches. Thread-safe.
+ *
+ * <p>Each namespace has a <i>share</i> of half the budget. Its usage is summed over all members,
+ * because their caches occupy the same heap. Beyond its share, a namespace is <i>truncated</i>: new
+ * and growing objects are not cached, so that other namespaces can still be observed. Truncation
+ * ends when the caller discards the caches and relists the member with a new budget.
  */
 final class InformerCacheBudget {
-    /** The overhead of an object's key and of its map entries in the cache and in snapshots. */
+    /**
+     * The overhead of an object's key, and of its map entries in the cache and in copies of the
+     * cache.
+     */
     private static final int BYTES_PER_OBJECT = 256;
 
     /**
-     * Each type may grow to this fraction even in a truncated namespace, so that pods do not hide
-     * workloads or claims. The members share this reserve.
+     * The divisor of the budget that gives each resource type's reserve. A type may fill its
+     * reserve even in a truncated namespace, so that a flood of pods does not hide Deployments or
+     * PersistentVolumeClaims. The reserve is split evenly among the members in which the namespace
+     * has cached objects.
      */
     private static final int RESERVED_FRACTION = 32;
 
@@ -84,9 +92,10 @@ final class InformerCacheBudget {
     }
 
     /**
-     * Returns true if a truncated namespace has shrunk by a quarter in this member, or to a quarter
-     * of its share in all members. The second threshold is low so that one member's relist does not
-     * trigger the next.
+     * Returns true if the dropped objects may fit now: a truncated namespace has shrunk by a
+     * quarter in this member, or its total over all members is below a quarter of its share. The
+     * second threshold is low because a relist briefly empties one member's caches, and that dip
+     * should not make the other members relist too.
      */
     synchronized boolean shouldRelist() {
         return bytesAtTruncation.entrySet().stream()

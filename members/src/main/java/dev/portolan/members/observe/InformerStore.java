@@ -19,13 +19,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * An informer's store that keeps one reduced document for each object, within a budget. The
- * informer writes to it while it reads a list page, so whole objects never pile up. It reads back
- * only names. Thread-safe.
+ * A store for a fabric8 informer that keeps only the needed fields of each object, within a memory
+ * budget. The informer adds objects while it reads a list page, so complete objects never pile up.
+ * Lookups by the informer return stubs with only a namespace and name. Thread-safe.
  *
  * <p>The store announces changes itself and hides them from the informer, whose queue for event
- * handlers has no bound. The client reads on only after the store returns, so a fast member meets
- * backpressure.
+ * handlers has no bound. The client reads the next event only after the store returns, which
+ * applies backpressure to a fast member.
  */
 final class InformerStore implements ItemStore<GenericKubernetesResource> {
     private static final int BYTES_PER_LISTED_KEY = 96;
@@ -134,6 +134,10 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
         return false;
     }
 
+    /**
+     * Stores an object, or removes it if it is null. If only its namespace is over budget, the
+     * change is dropped and the store stays usable.
+     */
     private synchronized void replace(ResourceKey key, @Nullable Document object) {
         if (closed || overflowed) {
             return;

@@ -21,8 +21,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Computes a member cluster's {@link MemberInventory} from its nodes, pods and storage classes. An
- * impossible value, such as a negative quantity, quarantines the whole result. Pure.
+ * Computes a member cluster's {@link MemberInventory}, its capacity for scheduling, from its nodes,
+ * pods and storage classes. An impossible value, such as a negative quantity, quarantines the whole
+ * result: the last valid inventory stays in effect. Pure.
  */
 final class InventoryCollector {
     static final ResourceType STORAGE_CAPACITIES =
@@ -105,7 +106,10 @@ final class InventoryCollector {
         }
     }
 
-    /** Returns one shape for each schedulable node. */
+    /**
+     * Returns the allocatable and free capacity of each schedulable node, with the index of its
+     * pool.
+     */
     private static List<NodeShape> schedulableNodes(
             List<NodePools.Group> pools, Map<String, ResourceVector> usedByNode) {
         List<NodeShape> nodes = new ArrayList<>();

@@ -19,7 +19,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
-/** Reads the {@link MemberFacts} from a member's objects. Pure. */
+/**
+ * Reads the {@link MemberFacts} from a member's cached objects: the types that can be watched,
+ * autoscalers, adoptable workloads and bound volume claims. A workload is adoptable if another
+ * federation's control cluster applied it, so that this one could take it over. Pure.
+ */
 final class MemberFactsReader {
     /**
      * Limits the size of a MemberCluster. Adopted workloads leave the list, so the remaining ones

@@ -57,7 +57,10 @@ public final class MemberObserver implements AutoCloseable {
     private final FederationUid federation;
     private final BiConsumer<String, String> warnings;
     private final MemberWatches watches;
+
+    /** Keeps stale pod readiness from counting for a while after an outage. */
     private final ReadinessProbation probation;
+
     private final InstantSource clock;
     private final LoopSignal changeSignal = new LoopSignal();
 
@@ -181,6 +184,10 @@ public final class MemberObserver implements AutoCloseable {
         }
     }
 
+    /**
+     * Warns about namespaces whose objects were dropped from the caches for lack of memory, and
+     * relists once they may fit.
+     */
     private synchronized void checkTruncatedNamespaces() {
         if (connected && watches.budget().shouldRelist()) {
             watches.close(); // only a relist recovers the dropped objects
@@ -201,7 +208,7 @@ public final class MemberObserver implements AutoCloseable {
         return Map.of(ManagedMetadata.FEDERATION, federation.value());
     }
 
-    /** Returns true if a type is watched even while no template has it. */
+    /** Returns true if a type is watched even while no object of that type is propagated. */
     public static boolean alwaysWatches(ResourceType type) {
         return UNFILTERED_TYPES.contains(type)
                 || LABEL_FILTERED_TYPES.contains(type)

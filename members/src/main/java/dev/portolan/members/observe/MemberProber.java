@@ -60,7 +60,9 @@ public final class MemberProber implements AutoCloseable {
     private final LoopSignal wakeSignal = new LoopSignal();
     private final AtomicBoolean crdsChanged = new AtomicBoolean();
 
+    /** The time of the next API discovery; {@code Instant.MIN} if the next probe must run it. */
     private Instant discoveryDue = Instant.MIN;
+
     private boolean identityVerified;
 
     /**

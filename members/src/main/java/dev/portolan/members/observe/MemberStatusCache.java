@@ -133,6 +133,10 @@ public final class MemberStatusCache {
         return changed;
     }
 
+    /**
+     * Returns the replica count that Portolan last assigned to the member's workload, whatever an
+     * autoscaler has set since; 0 if unknown.
+     */
     private static int appliedShare(MemberView view, ResourceKey key) {
         return Optional.ofNullable(view.managedObjects().get(key))
                 .flatMap(ManagedMetadata::share)

@@ -80,7 +80,8 @@ final class MemberViewBuilder {
     }
 
     /**
-     * Returns true for another federation's workload. Its pods do not count as foreign load,
+     * Returns true for a workload that another control cluster applied, and that this one could
+     * take over. Its pods do not count as foreign load (capacity used outside any Placement),
      * because the Placement that adopts them must be able to reserve their capacity.
      */
     private static boolean isAdoptable(Input input, ResourceKey rootOwner) {
@@ -136,7 +137,8 @@ final class MemberViewBuilder {
                                 used.getOrDefault(key, ResourceVector.ZERO),
                                 running.getOrDefault(key, 0),
                                 Optional.ofNullable(unschedulable.get(key)))));
-        // A stopped copy counts as deleted: only its last pods can delay a successor.
+        // A StatefulSet that was scaled to zero only to keep its claims counts as deleted. Only its
+        // remaining pods delay its start in another member.
         managedObjects.forEach((key, live) -> {
             if (ClaimRetention.isStopped(live)) {
                 workloads.remove(key);

@@ -111,6 +111,10 @@ final class NodePools {
                 .toList();
     }
 
+    /**
+     * Summarizes the labels of a pool. A label is shared if all nodes have the same value, and
+     * otherwise mixed. A mixed label with an empty list has too many values to report.
+     */
     private static Group toGroup(List<Node> nodes, List<String> keys, boolean truncated) {
         Map<String, String> shared = new HashMap<>();
         Map<String, List<String>> mixed = new HashMap<>();

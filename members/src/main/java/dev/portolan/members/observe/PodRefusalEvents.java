@@ -12,8 +12,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Records one event on a template, and one log line, when a member starts to refuse its pods. Used
- * by one thread.
+ * Records one event on a workload in the control cluster, and one log line, when a member starts to
+ * refuse its pods, for example because of a ResourceQuota. Used by one thread.
  */
 public final class PodRefusalEvents {
     private static final Logger LOG = LoggerFactory.getLogger(PodRefusalEvents.class);

@@ -38,7 +38,9 @@ final class PodRefusals {
     }
 
     /**
-     * Returns the refusal that currently blocks a workload, if any.
+     * Returns the refusal that currently blocks a workload, if any. A refusal is movable if another
+     * member could run the missing pods. This excludes the surge pods of a rollout, DaemonSets, and
+     * Jobs that have started.
      *
      * @param pods the workload's pods that have not terminated
      */

@@ -11,7 +11,11 @@ import java.security.cert.CertificateException;
  * @param detail the error message of the API server or the network stack
  */
 record ProbeFailure(Reason reason, String detail) {
-    /** The reasons of the condition {@code Ready=False}, each with its remedy. */
+    /**
+     * The reasons of the condition {@code Ready=False}, each with its remedy. The liveness {@code
+     * REFUSING} means that the member is up, so the failure starts no failover; {@code NONE} means
+     * that there is no sign that it can run pods.
+     */
     enum Reason {
         Unreachable(
                 ProbeLiveness.NONE,

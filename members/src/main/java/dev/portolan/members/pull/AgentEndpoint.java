@@ -18,9 +18,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The HTTP handler for {@link PullProtocol} on a control node. Any node registers agents; only the
- * leader accepts tunnels. Unauthenticated clients can reach it, so requests are bounded in size,
- * time and number.
+ * The HTTP handler for {@link PullProtocol} on a control node. In pull mode, a member's agent
+ * registers here, and opens tunnels through which the leader reaches the member's API server. Any
+ * node registers agents; only the leader accepts tunnels. Unauthenticated clients can reach the
+ * handler, so requests are bounded in size, time and number.
  */
 public final class AgentEndpoint {
     private static final Pattern PATH =

@@ -24,8 +24,10 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * The agent's loop in pull mode. It keeps its registration fresh, and one idle tunnel open to the
- * leader, which it finds by trying the control nodes in turn. One thread calls {@link #run}.
+ * The agent's loop in pull mode, in which the control cluster reaches the member's API server
+ * through tunnels that the agent opens. The loop renews the agent's credentials by registering
+ * again, and keeps one idle tunnel open to the leader, which it finds by trying the control nodes
+ * in turn. One thread calls {@link #run}.
  */
 public final class PullAgent {
     private static final Logger LOG = LoggerFactory.getLogger(PullAgent.class);

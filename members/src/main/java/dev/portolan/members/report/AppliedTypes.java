@@ -16,9 +16,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Maintains {@code MemberCluster.status.appliedTypes}: the types, beyond those that are always
- * watched, of which a member may hold copies. A new session watches them, and so finds the copies
- * of templates that were deleted in the meantime. Pure.
+ * Maintains {@code MemberCluster.status.appliedTypes}: the resource types, beyond those that are
+ * always watched, of which a member may hold propagated objects. After a leader change or a new
+ * connection, these types are watched again, so that copies are cleaned up even if their originals
+ * were deleted in the meantime. Pure.
  */
 public final class AppliedTypes {
 

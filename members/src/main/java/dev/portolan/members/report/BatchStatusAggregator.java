@@ -20,8 +20,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Aggregates the status of a Job or CronJob from its copies in member clusters. A Job's result is
- * final, even if its copies, members or policy are removed. Pure.
+ * Aggregates the status of a Job or CronJob in the control cluster (the template) from its copies
+ * in member clusters. Each assigned member runs the whole Job, and its result is recorded as a
+ * condition. The Job finishes when all results are in, and fails if any is a failure. This outcome
+ * is final, even if the copies, members or policy are removed. Pure.
  */
 final class BatchStatusAggregator {
     private BatchStatusAggregator() {}

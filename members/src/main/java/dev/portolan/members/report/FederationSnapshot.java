@@ -37,9 +37,12 @@ import java.util.function.Function;
  * The parsed control cluster objects that the member loops work from. They are read from the local
  * store, not atomically across types. Immutable.
  *
- * @param statusTemplates all objects of the types whose status is aggregated, placed or not
- * @param exports the settings of each federation-wide ServiceExport
- * @param serviceObjects the stored MemberServices
+ * @param intents the objects that each member should have
+ * @param statusTemplates all objects of the types whose status is aggregated from members, placed
+ *     or not
+ * @param exports the settings of each ServiceExport in the control cluster, which covers all
+ *     members
+ * @param serviceObjects the stored MemberServices, each one member's report of one service
  * @param externalNames the services that are of type ExternalName in a member
  * @param exported the services available for import
  */

@@ -48,6 +48,11 @@ final class LatencyDamping {
                 .orElse(limit);
     }
 
+    /**
+     * Updates one peer's sample. A {@code Rise} holds the median that still counts, the lowest
+     * median since the increase, and its start. When the hold time ends, that lowest median counts,
+     * and any excess over it starts a new hold.
+     */
     private static LatencySample next(LatencySample stored, LatencySample measured, Instant now) {
         LatencySample current =
                 LatencyJitter.isJitter(stored.p50Millis(), measured.p50Millis())

@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Builds {@code MemberCluster.status} from a member's view. Pure. Heartbeats and jitter change
- * nothing.
+ * Builds {@code MemberCluster.status} from a member's view, the leader's in-memory observations of
+ * it. Fields that this leader has not observed yet keep their stored values. Heartbeats and latency
+ * jitter change nothing, because each change is a write to the Raft log. Pure.
  */
 final class MemberClusterStatusBuilder {
     private MemberClusterStatusBuilder() {}

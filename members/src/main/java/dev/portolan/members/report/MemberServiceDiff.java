@@ -23,7 +23,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Computes the writes that update the stored MemberServices from the members' views. Pure.
+ * Computes the writes that update the stored MemberServices from the leader's observations. A
+ * MemberService holds the addresses and endpoints of one service in one member, for DNS and
+ * imports. Pure.
  *
  * <p>An unreachable member keeps its MemberServices. Its conditions show the outage, and a
  * reporting failure must never leave a DNS name without addresses.

@@ -147,8 +147,9 @@ public final class MemberStatusReporter {
     }
 
     /**
-     * Writes in order and in batches. A conflict on a MemberCluster ends the pass: if Placements
-     * were written after it, the capacity that their pods use would still look free.
+     * Writes in order and in batches. A conflict on a MemberCluster ends the pass: the Placement
+     * statuses that follow would release the reservations of started pods, while the member's stale
+     * status still shows their capacity as free.
      *
      * @return true if no write had a conflict
      */

@@ -29,7 +29,8 @@ import java.util.TreeSet;
 
 /**
  * Builds the part of {@code Placement.status} that comes from member clusters: {@code clusters} and
- * the conditions {@code Applied} and {@code Healthy}. Pure.
+ * the conditions {@code Applied} and {@code Healthy}. A Placement is the scheduler's decision that
+ * assigns each member a share of a workload's replicas. Pure.
  */
 final class PlacementStatusBuilder {
     private PlacementStatusBuilder() {}
@@ -72,6 +73,10 @@ final class PlacementStatusBuilder {
                 }));
     }
 
+    /**
+     * Returns a status for each member that is assigned, still has the workload, or recently
+     * refused to create its pods.
+     */
     private static List<Placement.ClusterStatus> clusterStatuses(
             Placement placement,
             ResourceKey workload,

@@ -15,7 +15,8 @@ final class PodRefusalStatus {
 
     /**
      * Returns the refusal to store. A refusal that ended only because its replicas moved away is
-     * kept for {@link PodRefusal#RETRY_DELAY}.
+     * kept for {@link PodRefusal#RETRY_DELAY}, so that the scheduler does not move them straight
+     * back. Refusals of pods that no other member could run are ignored.
      *
      * @param report the workload in the member; empty if it is not there
      * @param share the replicas that the placement assigns to the member

@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Limits the size of each namespace's stored MemberServices, which grows with Services times pods
- * times members. Sizes are estimated without building the JSON, which alone could exhaust the heap.
- * Used for one pass; not thread-safe.
+ * Limits the size of each namespace's stored MemberServices. Each reports the endpoints of one
+ * Service in one member, so the total grows with Services times pods times members. Sizes are
+ * estimated without building the JSON, which alone could exhaust the heap. Used for one pass; not
+ * thread-safe.
  */
 final class ServiceReportBudget {
     private static final int BYTES_PER_REPORT = 512;

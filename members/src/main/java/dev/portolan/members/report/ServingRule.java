@@ -49,7 +49,10 @@ final class ServingRule {
         this.now = now;
     }
 
-    /** Returns the member's condition, or empty if it has never been Ready. */
+    /**
+     * Returns the member's condition, or empty if it has never been Ready. A member that is already
+     * lost, or that responds again but is not Ready yet, keeps its previous condition.
+     */
     Optional<Condition> condition(MemberCluster member, MemberView.Health health) {
         if (health.ready().orElse(false)) {
             return servingCondition("True", "MemberReady", "the member is Ready");

@@ -15,9 +15,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The inputs for aggregating a template's status from its copies in member clusters.
+ * The inputs for aggregating the status of a template, an object stored in the control cluster,
+ * from its copies in member clusters.
  *
  * @param desired the template and its assigned members; there are none if no policy selects it
+ * @param views the leader's latest observations of each member
  * @param allUpToDate whether every assigned member has the current manifest
  */
 record StatusAggregationInput(

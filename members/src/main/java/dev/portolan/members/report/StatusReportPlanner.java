@@ -34,6 +34,8 @@ final class StatusReportPlanner {
 
     private final ManifestCache manifests;
     private final MembersOptions options;
+
+    /** Reports an object that cannot be processed, so that the pass can continue without it. */
     private final SkippedObjectReporter setAside;
 
     StatusReportPlanner(
@@ -147,6 +149,10 @@ final class StatusReportPlanner {
                 .ifPresent(changed -> writes.add(update(placed.object(), changed)));
     }
 
+    /**
+     * Plans the status of a template, a user's object in the control cluster, from its copies in
+     * members. An unplaced template is updated only if it still has an aggregated status.
+     */
     private Optional<Write> templateStatusWrite(
             FederationSnapshot snapshot,
             StoredObject template,
@@ -164,6 +170,10 @@ final class StatusReportPlanner {
                 .map(changed -> update(desired.template(), changed));
     }
 
+    /**
+     * Returns, for each assigned member, whether it has the current manifest. Always false in a
+     * namespace that exceeds its memory budget, whose manifests are not rendered.
+     */
     private Map<ClusterName, Boolean> upToDate(
             FederationSnapshot snapshot,
             DesiredObject desired,

@@ -21,9 +21,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Aggregates the status of a template from its copies in member clusters, so that {@code kubectl
- * get}, {@code wait} and {@code rollout status} describe the whole federation. Members that are not
- * Ready are ignored. Pure.
+ * Aggregates the status of a template, an object stored in the control cluster, from its copies in
+ * member clusters, so that {@code kubectl get}, {@code wait} and {@code rollout status} describe
+ * all members together. Members that are not Ready are ignored. Pure.
  */
 final class TemplateStatusAggregator {
     private static final Map<ResourceType, BiConsumer<StatusAggregationInput, ObjectNode>>

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the member clusters that a change affects, so that only their sessions are woken. Pure.
+ * Finds the member clusters that a change affects, so that only their sessions, the leader's
+ * reconcile loops for each member, are woken. Pure.
  *
  * <p>Every input that a {@link MemberSession} reads from the store must be compared here; otherwise
  * a change takes effect only at the next resync.

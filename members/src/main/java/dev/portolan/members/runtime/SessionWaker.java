@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /**
  * Wakes the member sessions that are affected by a change in the store or in a member's observed
- * state. Thread-safe.
+ * state. A session is the leader's set of reconcile loops for one member. Thread-safe.
  */
 final class SessionWaker {
     private final Map<ClusterName, MemberSession> sessions;

@@ -16,6 +16,12 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Optional;
 
+/**
+ * Tests when an apply may overwrite an object that exists in a member. An object of another
+ * federation (another control cluster), or of none, is adopted only with consent by annotation.
+ * Namespaces are shared with the member's users, so Portolan may add values to them, but needs
+ * consent to replace one.
+ */
 class ApplyGuardTest {
     private static final FederationUid OTHER_FEDERATION = new FederationUid("lost");
 
@@ -66,6 +72,11 @@ class ApplyGuardTest {
                 .contains("metadata.labels.enforce");
     }
 
+    /**
+     * Returns the guard for an apply at revision 35.
+     *
+     * @param adoptionAllowed whether the MemberCluster has the adoption annotation
+     */
     private static ApplyGuard guard(ResourceType type, Document body, boolean adoptionAllowed) {
         return new ApplyGuard(
                 new ApplyPlan.Apply(

@@ -23,6 +23,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
+/**
+ * Tests the applies and deletes that are planned for the member {@code fra}. A template is an
+ * object in the control cluster, a copy is its counterpart in a member, and a share is the number
+ * of replicas assigned to a member. A copy that is no longer placed on {@code fra} is deleted,
+ * unless that could lose data, a Job's result or ready replicas.
+ */
 class ApplyPlannerTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");
@@ -56,6 +62,7 @@ class ApplyPlannerTest {
                 .startsWith("is set aside");
     }
 
+    /** An unreadable Placement may still assign the object to this member. */
     @Test
     void unreadablePlacementSuspendsDeletes() {
         liveObjects.put(WEB, deployment("web", 1));
@@ -366,6 +373,7 @@ class ApplyPlannerTest {
         return desiredObjects.get(key).render(new StorageClassMap(Map.of()), replicas, FEDERATION);
     }
 
+    /** Assigns all replicas of a template at revision 5 to one member. */
     private void place(ResourceType type, Document template, int replicas, ClusterName member) {
         DesiredObject desired =
                 new DesiredObject(stored(type, template, 5), replicas, Map.of(member, replicas));

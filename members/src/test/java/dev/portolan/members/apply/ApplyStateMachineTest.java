@@ -23,6 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+/**
+ * Tests when a write to a member is sent or repeated. A failed write backs off, and a successful
+ * one overrides the lagging informer cache for up to 5 s. Times are in milliseconds.
+ */
 class ApplyStateMachineTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -111,6 +115,7 @@ class ApplyStateMachineTest {
         assertThat(reconcile(0)).isEmpty();
     }
 
+    /** An object that cannot be watched could never be found and deleted again. */
     @Test
     void aForbiddenWatchBlocksItsType() {
         facts =

@@ -23,6 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests how Placements, the scheduler's decisions, determine the members that get each template (an
+ * object stored in the control cluster). A dependency such as a ConfigMap follows its workloads,
+ * with a share of zero replicas.
+ */
 class DesiredStateTest {
     private final Map<ResourceKey, StoredObject> templates = new HashMap<>();
 

@@ -8,6 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests the cleanup of a template, an object stored in the control cluster, before it is applied to
+ * a member.
+ */
 class TemplateSanitizerTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(
@@ -29,6 +33,10 @@ class TemplateSanitizerTest {
                 .isEqualTo(json(expected));
     }
 
+    /**
+     * A template must not pose as an object that Portolan generates, or consent on the member's
+     * behalf to the takeover of an existing object.
+     */
     @Test
     void removesDerivedLabelAndAdoptionAnnotation() {
         assertThat(

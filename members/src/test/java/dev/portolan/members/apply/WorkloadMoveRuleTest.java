@@ -14,11 +14,20 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
+/**
+ * Tests that {@code fra} scales down to its share, the replicas assigned to it, only as replicas
+ * become ready in other members. A workload with volumes (a single writer) stops first instead.
+ * Replica counts are given as desired, then ready.
+ */
 class WorkloadMoveRuleTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");
     private static final ClusterName TYO = new ClusterName("tyo");
 
+    /**
+     * A fully ready, autoscaled workload counts for the share that was last applied to its member,
+     * not for a larger one that is still pending.
+     */
     @Test
     void autoscaledCopyCountsOnlyForItsAppliedShare() {
         DesiredObject drained = desiredObject(deployment("web", 6), 6, Map.of(LON, 6));

@@ -10,6 +10,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Optional;
 
+/**
+ * Tests the digest of a member's endpoint and credentials. A change of the digest reopens the
+ * connection, so unrelated edits must not affect it.
+ */
 class ConnectionFingerprintTest {
     private static final Document MEMBER =
             Document.parse(

@@ -7,6 +7,10 @@ import dev.portolan.model.resource.Document;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests JSON escaping for server-side apply. Kubernetes parses the body as YAML 1.1, which rejects
+ * escaped surrogates and raw control characters, and folds Unicode line breaks.
+ */
 class YamlSafeJsonTest {
     @ParameterizedTest
     @CsvSource({

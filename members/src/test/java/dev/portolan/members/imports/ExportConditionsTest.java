@@ -15,9 +15,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests the conditions of a ServiceExport (KEP-1645). An export is created either in one member, or
+ * in the control cluster, where it is federation-wide and covers all members. The exporter that is
+ * added first is the oldest, and wins conflicts.
+ */
 class ExportConditionsTest {
     private static final Document EXPORT =
             json("{'metadata': {'namespace': 'shop', 'name': 'web'}}");
+
+    /**
+     * An export in the control cluster. Its service state matters only while no member exports the
+     * service.
+     */
     private static final ExportConditions.ExportSource FEDERATION_WIDE =
             new ExportConditions.ExportSource(
                     Optional.empty(), ExportConditions.ServiceState.EXTERNAL_NAME);

@@ -27,6 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+/**
+ * Tests the objects that import the service {@code shop/web} into the member {@code lon}
+ * (KEP-1645): a ServiceImport, a derived Service that provides its virtual IP, and EndpointSlices
+ * for each exporter. The exporter that is added first is the oldest, and wins conflicts.
+ */
 class ImportPlannerTest {
     private static final ClusterName LON = new ClusterName("lon");
     private static final Set<String> MCS = Set.of("multicluster.x-k8s.io/v1alpha1/ServiceImport");
@@ -289,6 +294,7 @@ class ImportPlannerTest {
         assertThat(readyCondition().reason()).isEqualTo("Pending");
     }
 
+    /** A namespace whose imports exceed its memory budget keeps its existing objects unchanged. */
     @Test
     void freezesOversizedNamespaceAndPlansOthers() {
         fleet.member("lon").addExporter("lon", 1);

@@ -11,6 +11,11 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+/**
+ * Tests the list of PersistentVolumeClaims in a member's status, which tells the scheduler where
+ * data is. Above 256 KiB, the wildcard {@code *} replaces the longest lists, and finally the
+ * namespaces too.
+ */
 class BoundClaimsTest {
     private final Document pages = boundClaim("shop", "pages");
 

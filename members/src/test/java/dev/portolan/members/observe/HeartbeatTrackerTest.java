@@ -8,6 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
+/**
+ * Tests that a member's agent counts as alive while its Lease keeps changing, even if the member's
+ * clock differs from the leader's.
+ */
 class HeartbeatTrackerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -25,6 +25,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
+/**
+ * Tests the capacity summary that the scheduler gets for a member. A node pool groups nodes by
+ * taints and labels, and a node shape groups those of equal capacity. Portolan has placed only the
+ * workload {@code web}; all other pods are foreign. An inventory with an impossible value is
+ * quarantined, that is, rejected as a whole.
+ */
 class InventoryCollectorTest {
     private final Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
 

@@ -40,6 +40,9 @@ import java.util.stream.Stream;
 
 /**
  * Tests the limits that keep a member cluster's objects from exhausting the control node's memory.
+ * Summed over all members, a namespace may use half of one member's cache budget. Beyond that it is
+ * truncated: except for a small reserve per type, its new objects are dropped until it shrinks and
+ * the member is relisted.
  */
 class MemberInputLimitsTest {
     private static final FederationUid FEDERATION = new FederationUid("ours");

@@ -15,6 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests how probes determine a member's Ready condition. Here a member is not Ready after 30 s of
+ * failures, and must then respond for 10 s, doubled for each flap. An empty readiness means that
+ * the stored condition still holds.
+ */
 class MemberReadinessTrackerTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final MembersOptions OPTIONS =

@@ -15,6 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 
+/**
+ * Tests the choice of a member's objects that Portolan manages, and may therefore delete. The
+ * federation label is not enough, because the member's controllers copy labels to the objects that
+ * they create.
+ */
 class MemberSnapshotTest {
     @ParameterizedTest(name = "{0}: {2}")
     @CsvSource(

@@ -12,6 +12,11 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests the detection of pods that a member refuses to create, given a {@code FailedCreate} event
+ * at second 5. Events outlive their cause, so one counts only if no pod was created after it. A
+ * refusal is movable if another member could run the missing pods.
+ */
 class PodRefusalsTest {
     private final PodRefusals refusals =
             new PodRefusals(

@@ -13,6 +13,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests the probation period after an outage, when a member's API server may still show dead pods
+ * as ready. Only pods that have become ready since the outage count, so that a move does not stop
+ * working replicas elsewhere. An empty argument to {@code recordOutage} means that the earlier pods
+ * are unknown.
+ */
 class ReadinessProbationTest {
     private final ReadinessProbation probation = new ReadinessProbation(Duration.ofSeconds(75));
 

@@ -12,6 +12,10 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
+/**
+ * Tests the merging of a Service's EndpointSlices. The lowest number of each named port is the
+ * default, and an endpoint lists its own ports only if they differ.
+ */
 class ServiceEndpointsTest {
     @Test
     void anEndpointKeepsATargetPortThatDiffersFromTheOthers() {

@@ -30,6 +30,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+/**
+ * Tests the service reports of the member {@code fra}, from which DNS answers and imports are
+ * built. The field {@code exports} holds the control cluster's ServiceExports, which cover all
+ * members. A Service is propagated if Portolan applied it, and drained if new clients should go to
+ * other members.
+ */
 class ServiceReportsTest {
     private static final ServiceRef WEB = new ServiceRef(Namespace.of("shop"), "web");
 

@@ -9,6 +9,11 @@ import org.junit.jupiter.api.Test;
 import java.time.Instant;
 import java.util.Optional;
 
+/**
+ * Tests how a member's agent registers with the control cluster. A single-use join token pins the
+ * agent's public key in the member's Secret. Afterwards, only that key may renew the stored
+ * credentials for the member's API server.
+ */
 class RegistrationRuleTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final Instant EXPIRY = NOW.plusSeconds(60);

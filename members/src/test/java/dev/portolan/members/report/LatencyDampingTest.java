@@ -16,6 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+/**
+ * Tests that a rise in latency counts for scheduling only after a hold of 30 s, so that a spike
+ * moves no workload. The measured median is stored at once; the sustained median is the one that
+ * counts.
+ */
 class LatencyDampingTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({

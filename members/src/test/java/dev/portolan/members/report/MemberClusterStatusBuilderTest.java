@@ -28,6 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+/**
+ * Tests how the leader's observations update {@code MemberCluster.status}. A stored value must
+ * survive until a fresh observation contradicts it. An empty result means that nothing is written.
+ */
 class MemberClusterStatusBuilderTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final Document NEW_MEMBER =
@@ -83,6 +87,10 @@ class MemberClusterStatusBuilderTest {
         assertThat(MemberCluster.read(recovered).status().unreachable()).isEmpty();
     }
 
+    /**
+     * The status lists the resource types that were applied to the member, so that a new leader can
+     * find leftover objects.
+     */
     @Test
     void aTypeStaysListedUntilAReadyMemberShowsNoCopy() {
         ResourceKey ingress = ResourceKey.of(ResourceType.INGRESSES, "front");
@@ -120,6 +128,10 @@ class MemberClusterStatusBuilderTest {
         assertThat(status(stored, withoutClaim).volumeClaims()).isEmpty();
     }
 
+    /**
+     * Adoption takes over the workloads of another control cluster. If it is enabled, an empty map
+     * distinguishes a member without such workloads from one that has not been observed yet.
+     */
     @Test
     void anAdoptingMemberReportsThatItHasNothingToAdopt() {
         Document adopting =

@@ -22,6 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+/**
+ * Tests the writes that maintain MemberServices, the stored reports of one service in one member.
+ * DNS answers depend on them, so a report is deleted only if its member has left or was observed
+ * without the service.
+ */
 class MemberServiceDiffTest {
     private static final ClusterName FRA = new ClusterName("fra");
 

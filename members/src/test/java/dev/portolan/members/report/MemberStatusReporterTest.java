@@ -17,11 +17,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Tests how status writes are batched into Raft log entries, and how one failed write affects the
+ * rest.
+ */
 class MemberStatusReporterTest {
     private static final Write SERVICE = write(ResourceType.SERVICES, "web");
     private static final Write MEMBER = write(ResourceType.MEMBER_CLUSTERS, "fra");
     private static final Write PLACEMENT = write(ResourceType.PLACEMENTS, "web-deployment");
 
+    /**
+     * A Placement's status releases the reservation of started pods. If the member's status still
+     * showed that capacity as free, the scheduler could assign it twice.
+     */
     @Test
     void memberClusterConflictBlocksPlacementWrites() {
         assertThat(writtenWithConflictOn(MEMBER)).containsExactly(SERVICE);

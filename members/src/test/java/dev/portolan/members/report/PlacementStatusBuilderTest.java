@@ -22,6 +22,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
+/**
+ * Tests the status of a Placement, the scheduler's decision for one workload. Here it assigns a
+ * share of two replicas, of 100 millicores each, to {@code fra}.
+ */
 class PlacementStatusBuilderTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");

@@ -15,6 +15,11 @@ import org.junit.jupiter.api.Test;
 import java.time.Instant;
 import java.util.Optional;
 
+/**
+ * Tests the stored record that a member refuses to create a workload's pods. The record stays for
+ * five minutes after the replicas have moved away, so that the scheduler does not move them
+ * straight back.
+ */
 class PodRefusalStatusTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ResourceKey WEB =
@@ -46,6 +51,11 @@ class PodRefusalStatusTest {
         assertThat(stored).isEmpty();
     }
 
+    /**
+     * Updates the stored refusal from one observation.
+     *
+     * @param share the replicas assigned to the member
+     */
     private void step(MemberView view, int share, int second) {
         stored =
                 PodRefusalStatus.next(

@@ -27,6 +27,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+/**
+ * Tests the Serving condition, which decides whether a member that is not Ready is lost; failover
+ * is timed from {@code lostSince}. A member is not lost while its API server responds, even with
+ * errors, or another member's agent reaches it. If most members fail together, failover is
+ * suspended, because the control cluster's own network may be at fault.
+ */
 class ServingRuleTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");

@@ -25,6 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests how the status of a template, an object in the control cluster, is aggregated from its
+ * copies in members. The field {@code shares} holds the replicas assigned to each member; by
+ * default, both run the full count.
+ */
 class TemplateStatusAggregatorTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");
@@ -86,6 +91,10 @@ class TemplateStatusAggregatorTest {
         assertThat(status("/observedGeneration")).isEmpty();
     }
 
+    /**
+     * One member alone satisfies {@code spec.replicas}, so {@code observedGeneration} is held back
+     * to keep {@code kubectl rollout status} waiting.
+     */
     @Test
     void duplicatedRolloutIsIncompleteUntilAllMembersFinish() {
         given(ResourceType.DEPLOYMENTS, ROLLED_OUT, "");
@@ -136,6 +145,7 @@ class TemplateStatusAggregatorTest {
         assertThat(conditions()).contains("Complete=True CompletionsReached");
     }
 
+    /** The copies come from revision 5, so they predate a Job that is created at revision 6. */
     @Test
     void aRecreatedJobDoesNotInheritTheOldResult() {
         given(ResourceType.JOBS, COMPLETE, COMPLETE);

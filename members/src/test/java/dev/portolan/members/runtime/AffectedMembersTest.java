@@ -23,6 +23,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
+/**
+ * Tests that a change in the store wakes the reconcile loops of only the affected members. A new
+ * member or a changed condition affects all of them, because their service imports and latency
+ * probe targets depend on it.
+ */
 class AffectedMembersTest {
     private static final String SPEC = "'spec': {'endpoint': 'https://x:1'}";
 

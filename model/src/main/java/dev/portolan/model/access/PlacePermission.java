@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 
 /**
  * The member clusters that a policy may use, by the RBAC verb {@value #VERB} (decision record
- * 0012).
+ * 0012). A placement policy acts with the permissions of the user recorded as its author, so a
+ * tenant can use only the MemberClusters on which it holds that verb.
  *
  * @param everywhere whether all clusters are allowed
  * @param clusters the names of the allowed clusters otherwise

@@ -29,8 +29,8 @@ public record MemberCluster(
     public static final String AGENT_READY = "AgentReady";
 
     /**
-     * Condition type: the member's pods serve, even if it is not Ready. Only False starts a
-     * failover. Absent until the member has been Ready once.
+     * Condition type: the member's pods still serve traffic, even if the control cluster cannot
+     * reach its API. Only False starts a failover. Absent until the member has been Ready once.
      */
     public static final String SERVING = "Serving";
 
@@ -317,8 +317,9 @@ public record MemberCluster(
     }
 
     /**
-     * Returns the time from which tolerations of {@link Taint#UNREACHABLE} count. Empty while the
-     * member serves, and while failover is suspended.
+     * Returns the time from which the member counts as lost, which starts the countdown of the
+     * tolerations of {@link Taint#UNREACHABLE}. Empty while the member serves, and while its
+     * Serving condition is Unknown, which suspends failover.
      */
     public Optional<Instant> lostSince() {
         Optional<Condition> serving = condition(SERVING);

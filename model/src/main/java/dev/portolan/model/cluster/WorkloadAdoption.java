@@ -7,7 +7,8 @@ import java.util.Locale;
 
 /**
  * The annotation and status keys with which this federation adopts objects that another federation
- * left in a member cluster.
+ * left in a member cluster. A federation is one control cluster and its members. Adoption takes
+ * over the management of such objects in place.
  */
 public final class WorkloadAdoption {
     /**

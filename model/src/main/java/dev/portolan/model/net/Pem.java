@@ -25,8 +25,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Certificates and keys as PEM text (RFC 7468). Readers throw a {@link PemException} that begins
- * with {@code where}.
+ * Encodes and parses certificates and keys as PEM text (RFC 7468). The parsers throw a {@link
+ * PemException} whose message begins with the given source name, such as a file name.
  */
 public final class Pem {
     private static final Base64.Encoder BASE64_ENCODER =

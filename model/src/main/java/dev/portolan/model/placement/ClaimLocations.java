@@ -6,13 +6,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The clusters that hold the PersistentVolumeClaims of one workload.
+ * The clusters that hold the PersistentVolumeClaims of one workload, which the scheduler uses to
+ * keep replicas with their data.
  *
- * @param shared the clusters of each claim that its pods mount by name; a claim that is nowhere yet
- *     is left out
- * @param replicas by cluster, the number of replicas that it takes to mount all existing claims of
- *     its {@code volumeClaimTemplates}
- * @param unlisted clusters that may hold its data, but have too many claims to list them
+ * @param shared the clusters that hold each claim which all replicas mount by name; a claim that
+ *     exists nowhere yet is omitted
+ * @param replicas by cluster, the number of StatefulSet replicas needed to mount all existing
+ *     claims of its {@code volumeClaimTemplates}
+ * @param unlisted clusters that may hold its data, but have too many claims to list them in their
+ *     status
  */
 public record ClaimLocations(
         Map<String, Set<ClusterName>> shared,
@@ -31,7 +33,10 @@ public record ClaimLocations(
         return replicas.containsKey(cluster) || (!shared.isEmpty() && hasSharedClaimsOn(cluster));
     }
 
-    /** Returns true if the cluster is known to lack none of the shared claims. */
+    /**
+     * Returns true if the cluster holds every existing shared claim. Returns false while any
+     * cluster's claims are unlisted, because the data may be there.
+     */
     public boolean hasSharedClaimsOn(ClusterName cluster) {
         return unlisted.isEmpty()
                 && shared.values().stream().allMatch(clusters -> clusters.contains(cluster));

@@ -187,8 +187,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     /**
      * The workload's status in one cluster.
      *
-     * @param applied the revision of the template that the cluster has applied; empty until it has
-     *     one
+     * @param applied the store revision of the workload object that was last applied to the
+     *     cluster; empty until it has one
      * @param ready the number of ready replicas
      * @param observed the resources that the workload's pods use there
      * @param message the reason why the workload is not applied or not ready; otherwise empty
@@ -290,7 +290,11 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         return replicas;
     }
 
-    /** Returns {@link Status#retainedVolumes} for a decision that assigns these shares. */
+    /**
+     * Returns the value of {@link Status#retainedVolumes} after a decision with these replica
+     * assignments. Volumes outlive a scale-down, so it lists each cluster that then has volumes for
+     * more replicas than it runs.
+     */
     public List<ClusterReplicas> volumesRetainedAfter(List<ClusterReplicas> shares) {
         Map<ClusterName, Integer> retained = replicasWithVolumes();
         shares.forEach(share ->

@@ -73,7 +73,11 @@ public record PlacementRequest(
 
     /**
      * Returns how many replicas are pinned to each cluster by their volumes. The map is empty if
-     * the workload may move freely, or follows the primary of its protected volumes.
+     * the workload may move freely, or if its volumes are replicated and it follows their writable
+     * copy.
+     *
+     * <p>The counts come from the current placement. A StatefulSet's existing claims add to them if
+     * the placement pins nothing, or if the policy may use more clusters.
      */
     public Map<ClusterName, Integer> pinnedByVolumes() {
         if (!mustStayWithVolumes()) {
@@ -82,7 +86,8 @@ public record PlacementRequest(
         Map<ClusterName, Integer> pinned =
                 new TreeMap<>(current.map(Placement::replicasWithVolumes).orElse(Map.of()));
         if (workload.claimTemplates().isEmpty()) {
-            // Replicas without volumes of their own follow a claim that was added to them.
+            // With only shared claims, a cluster that lacks them pins nothing. This lets running
+            // replicas move to a claim that was added later.
             pinned.keySet().removeIf(cluster -> !claims.hasSharedClaimsOn(cluster));
         } else if (pinned.isEmpty() || dividesAmongMoreThan(pinned.size())) {
             claims.replicas().forEach((cluster, count) -> pinned.merge(cluster, count, Math::max));

@@ -22,7 +22,8 @@ import java.util.TreeMap;
  * @param capacityLimited whether more capacity could improve the plan even with all replicas
  *     placed: some remain on a cluster that they should leave, or a cluster that should also run
  *     them is full
- * @param verdicts one verdict for every cluster, sorted by name; may be computed lazily
+ * @param verdicts the scores or the rejecting filter of every cluster, sorted by name; may be
+ *     computed lazily
  * @param topVerdicts the verdicts for the clusters with the most replicas and for the best unused
  *     clusters; may be computed lazily
  * @param refusals the number of clusters that each filter rejected, by filter name

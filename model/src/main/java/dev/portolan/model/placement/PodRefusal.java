@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /**
  * A member cluster's refusal to create a workload's pods, for example by a ResourceQuota, pod
- * security admission, a LimitRange or a webhook.
+ * security admission, a LimitRange or a webhook. The scheduler caps the workload's replicas on that
+ * member at the accepted number, and places the rest elsewhere.
  *
  * @param accepted the number of pods that the member did create, which limits its share of the
  *     replicas
@@ -22,7 +23,10 @@ public record PodRefusal(int accepted, String message, Instant since, Optional<I
      */
     public static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
-    /** The time for which the limit outlives a move, so that replicas do not return at once. */
+    /**
+     * The time for which the cap stays after the refused replicas have moved away, so that they do
+     * not return at once.
+     */
     public static final Duration RETRY_DELAY = Duration.ofMinutes(5);
 
     public PodRefusal {

@@ -92,6 +92,10 @@ final class PackedDocument extends Document {
         return super.hashCode();
     }
 
+    /**
+     * Returns true if the precomputed content hashes or sizes differ, which settles a comparison
+     * without parsing either document.
+     */
     private boolean certainlyDiffers(Document other) {
         return other instanceof PackedDocument packed
                 && (fingerprint != packed.fingerprint || weight != packed.weight);

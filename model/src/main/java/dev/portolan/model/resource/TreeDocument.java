@@ -58,6 +58,10 @@ final class TreeDocument extends Document {
         return weight(root);
     }
 
+    /**
+     * Returns the approximate size in bytes: the length of all keys and strings, plus a constant
+     * for each value.
+     */
     static long weight(JsonNode node) {
         long weight = JsonSummary.WEIGHT_PER_VALUE;
         if (node.isTextual()) {

@@ -29,7 +29,8 @@ public record MemberService(Namespace namespace, Spec spec) {
      *     ServiceImport.spec.ips} there)
      * @param gatewayAddresses the load balancer addresses at which it is reachable from outside the
      *     member
-     * @param answer the annotation {@code portolan.dev/answer}: {@code gateways}, or empty
+     * @param answer the annotation {@code portolan.dev/answer}: {@code gateways} to answer DNS
+     *     queries with gateway addresses, or empty
      * @param targetPorts the same ports by name, with the numbers that the endpoints listen on
      * @param sessionAffinitySeconds the timeout of ClientIP session affinity; empty without
      *     affinity

@@ -6,8 +6,9 @@ import dev.portolan.model.control.Term;
 import java.util.Optional;
 
 /**
- * The replicated record of each volume group's primary cluster and fencing epoch. Only committed
- * log entries change it. Blocking and thread-safe.
+ * The replicated record of which member cluster, the primary, may write each group of replicated
+ * volumes. Each grant of write access has a higher epoch, which serves as its fencing token. Only
+ * committed log entries change the record. Blocking and thread-safe.
  */
 public interface EpochStore {
     /**

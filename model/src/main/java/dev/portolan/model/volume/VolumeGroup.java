@@ -18,6 +18,9 @@ import java.util.regex.Pattern;
  * One member cluster's role in replicating a consistency group of volumes ({@code
  * portolan.dev/v1alpha1 VolumeGroup}). The object lives in the member. The control cluster writes
  * the spec; the member's agent acts on it and writes the status.
+ *
+ * <p>One member, the primary, writes the volumes and sends numbered snapshots (generations) to the
+ * others. The epoch is a fencing token that increases with each grant of the primary role.
  */
 public record VolumeGroup(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "VolumeGroup";

@@ -44,7 +44,10 @@ public record JobOutcome(boolean failed, String reason, String message) {
         return object.key().type().equals(ResourceType.JOBS) && of(object.content()).isPresent();
     }
 
-    /** Returns the results that a Job template records, by member name in alphabetical order. */
+    /**
+     * Returns the per-member results that the control cluster's Job object records in its
+     * conditions, sorted by member name.
+     */
     public static Map<String, JobOutcome> byMember(Document template) {
         Map<String, JobOutcome> results = new TreeMap<>();
         for (JsonNode condition : template.items("status", "conditions")) {

@@ -28,7 +28,11 @@ public record NodeRequirement(String key, Operator operator, List<String> values
         return new NodeRequirement(key, Operator.In, List.of(value));
     }
 
-    /** Returns false only if it is certain that no node of the pool meets the requirement. */
+    /**
+     * Returns false only if it is certain that no node of the pool meets the requirement. A pool
+     * only summarizes its nodes' labels, so a label that may have been omitted, or whose values
+     * were too many to list, counts as a possible match.
+     */
     boolean mayMatch(NodePool pool) {
         String shared = pool.labels().get(key);
         if (shared != null) {

@@ -10,6 +10,10 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
+/**
+ * Checks that copying a collection resists hash flooding. Tenants choose keys such as label names,
+ * and could otherwise stall a control node with colliding ones.
+ */
 class ImmutableCopyTest {
     private record CollidingKey(int number, AtomicLong comparisons)
             implements Comparable<CollidingKey> {

@@ -18,6 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests the merging of several clusters' exports of one Service (KEP-1645): ports are combined, and
+ * the oldest export wins every conflict. An exported port "backs" an imported one if it receives
+ * that port's traffic.
+ */
 class ExportConflictsTest {
     private static final ServicePort HTTP = new ServicePort("http", "TCP", 80);
     private static final ServicePort HTTP_8080 = new ServicePort("http", "TCP", 8080);

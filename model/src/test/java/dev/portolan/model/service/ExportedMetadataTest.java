@@ -9,6 +9,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 
+/**
+ * Checks which labels and annotations a ServiceExport may pass to its ServiceImports. Entries with
+ * invalid Kubernetes syntax or the reserved prefix {@code portolan.dev/} are dropped and reported.
+ */
 class ExportedMetadataTest {
     @ParameterizedTest
     @CsvSource({

@@ -3,7 +3,11 @@ package dev.portolan.replication.agent;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 
-/** The next action of a volume agent for one group, derived from its {@link EpochLedger}. */
+/**
+ * The next action of a member cluster's volume agent for one group of replicated volumes, derived
+ * from its {@link EpochLedger}. The primary is the only member that writes the volumes; secondaries
+ * receive its numbered snapshots (generations).
+ */
 sealed interface AgentAction {
     /** Does nothing, and reports the reason in the VolumeGroup status. */
     record Wait(String reason) implements AgentAction {}

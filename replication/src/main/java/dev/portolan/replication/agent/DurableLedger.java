@@ -10,6 +10,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds a group's {@link EpochLedger} and persists each change before the write gate acts on it.
  * Updates require the lock of the {@link GroupAgent}; reads are safe from any thread.
+ *
+ * <p>The ledger records this member's role for a group of replicated volumes, and the highest
+ * fencing token (epoch) that it has seen. The gate uses it to permit or deny pods' writes, so a
+ * restart must never bring back an older ledger.
  */
 final class DurableLedger {
     private static final Logger LOG = LoggerFactory.getLogger(DurableLedger.class);

@@ -11,9 +11,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A volume agent's persistent fencing state for one group, written to {@code ledger.json} before
- * the agent acts on it. The epoch never decreases, and a member that stepped down never writes in
- * that epoch again.
+ * A volume agent's persistent fencing state for one group of replicated volumes, written to {@code
+ * ledger.json} before the agent acts on it. The epoch never decreases, and a member that stepped
+ * down never writes in that epoch again.
+ *
+ * <p>The epoch is a fencing token that increases with each grant of the primary role, the right to
+ * write. In a step-down, the primary stops writing on request and takes a final numbered snapshot
+ * (generation).
  *
  * @param epochSeen the highest epoch seen in a spec or in the Lease
  * @param role the role in that epoch; empty, which denies writes, until its spec arrives
@@ -107,6 +111,8 @@ public record EpochLedger(
     /**
      * Returns true if this member stepped down in the previous epoch and the new history includes
      * its final generation.
+     *
+     * @param floor the generation from which the new primary starts
      */
     boolean handedOverCleanly(Generation floor) {
         return stepDown.map(completed ->
@@ -124,7 +130,9 @@ public record EpochLedger(
     }
 
     /**
-     * Returns the agent's next action.
+     * Returns the agent's next action. A secondary that wrote in the current epoch was asked to
+     * step down. One that wrote in an earlier epoch has been replaced, and must first save any
+     * unreplicated writes.
      *
      * @param promote the generation that a new primary starts from
      */

@@ -21,9 +21,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Replicates a primary's newest snapshot generation to its targets. Each target has at most one
- * transfer in flight, on its own virtual thread, so a slow target delays neither snapshots nor
- * other targets. Thread-safe.
+ * Sends the newest snapshot (generation) of a volume group from the primary, the member cluster
+ * that writes it, to the members that hold copies (targets). Each target has at most one transfer
+ * in flight, on its own virtual thread, so a slow target delays neither snapshots nor other
+ * targets. Thread-safe.
  */
 final class GenerationReplicator {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationReplicator.class);
@@ -56,7 +57,8 @@ final class GenerationReplicator {
     }
 
     /**
-     * Starts a transfer to every idle target that lacks the newest generation of {@code epoch}.
+     * Starts a transfer to every idle target that lacks the newest generation of {@code epoch}, the
+     * primary's current fencing token. Generations of earlier epochs are not sent.
      *
      * @return the errors of the most recent transfers, or an empty string
      */

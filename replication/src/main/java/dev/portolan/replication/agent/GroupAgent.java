@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Reconciles one VolumeGroup object inside a member cluster.
+ * Reconciles one VolumeGroup object inside a member cluster. As primary, the member writes the
+ * group's volumes and sends numbered snapshots (generations); as secondary, it receives them. The
+ * ledger persists that role and the highest fencing token (epoch) seen.
  *
  * <p>One lock serializes changes to the ledger and the stored generations. Application writes and
  * lease renewals do not wait for that lock.
@@ -202,6 +204,10 @@ final class GroupAgent {
                 generations.newest().map(GenerationManifest::id));
     }
 
+    /**
+     * Stores a received generation, or returns the reason to reject it. Admission is checked again,
+     * because the epoch may have changed during the transfer.
+     */
     private Optional<String> commit(TransferHello hello, StagedGeneration staged) {
         lock.lock();
         try {

@@ -75,6 +75,10 @@ final class GroupSnapshotter {
         return number;
     }
 
+    /**
+     * Returns the next snapshot number. Numbering continues after the newest local snapshot or
+     * after {@code floor}, the snapshot from which this primary started, whichever is higher.
+     */
     private Generation nextGeneration(Generation floor) {
         Generation newest =
                 generations

@@ -11,8 +11,11 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The write gate of one volume group. Application writes hold a shared lock. Snapshots and ledger
- * changes take it exclusively, and so wait for writes in flight. Thread-safe.
+ * Permits or denies pods' writes to one group of replicated volumes. The fence permits them only
+ * while this member is the group's primary and its lease is valid.
+ *
+ * <p>Writes hold a shared lock. Snapshots and changes of the persisted role take it exclusively,
+ * and so wait for writes in flight. Thread-safe.
  */
 final class GroupWriteGate {
     private final AgentClock clock;

@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The file that stores a {@link EpochLedger}. Writes replace it atomically. */
+/**
+ * The file that stores an {@link EpochLedger}: a member's role and fencing token for one volume
+ * group, which must survive a restart. Writes replace the file atomically.
+ */
 final class LedgerFile {
     static final String NAME = "ledger.json";
     private final Path file;

@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
 import java.util.Optional;
 
 /**
- * A member's stored snapshot generations of one volume group, and whether the newest has been
- * verified. Updates require the lock of the {@link GroupAgent}; reads are safe from any thread.
+ * A member's stored snapshots (generations) of one volume group, and whether the newest has been
+ * verified against its digests. Updates require the lock of the {@link GroupAgent}; reads are safe
+ * from any thread.
  */
 final class LocalGenerations {
     private static final Logger LOG = LoggerFactory.getLogger(LocalGenerations.class);
@@ -68,7 +69,11 @@ final class LocalGenerations {
         verified = true;
     }
 
-    /** Deletes the generations that are not part of the spec's history, once per epoch. */
+    /**
+     * Deletes a former primary's generations that are newer than the one from which the current
+     * primary started ({@code spec.promote}). They hold writes that the current primary lacks. Runs
+     * once per epoch, that is, per grant of the primary role.
+     */
     void dropDiverged(VolumeGroup.Spec spec) {
         if (!cleanedUpEpoch.equals(spec.epoch())) {
             dropDiverged(spec.epoch(), spec.promote().orElse(Generation.NONE));

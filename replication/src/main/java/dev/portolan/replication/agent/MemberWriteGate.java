@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The write gate of a member cluster. Routes each write to the gate of its volume group, which
- * decides from local clocks and persisted state, without a network call. Writes to claims outside
- * any group are always permitted.
+ * Fences pods' writes in a member cluster, so that only one member at a time writes a replicated
+ * volume. Routes each write to the gate of its volume group, which decides from local clocks and
+ * persisted state, without a network call. Writes to claims outside any group are always permitted.
  */
 public final class MemberWriteGate implements WriteGate {
     private record Claim(Namespace namespace, String name) {}

@@ -9,10 +9,17 @@ import dev.portolan.replication.mover.TransferHello;
 import java.util.Optional;
 
 /**
- * The rules by which a member accepts or rejects a snapshot generation that a peer offers. Pure.
+ * The rules by which a member accepts or rejects a volume snapshot (generation) that a peer offers.
+ * Pure.
+ *
+ * <p>Only the primary of the receiver's current epoch (fencing token) may send, so a deposed
+ * primary cannot replace newer data. A receiver that was itself primary must first save its
+ * unreplicated writes.
  *
  * @param self the receiving member
- * @param primary the primary according to the receiver's own VolumeGroup spec
+ * @param ledger the receiver's persisted epoch and role
+ * @param primary the member that may write the volumes, according to the receiver's own VolumeGroup
+ *     spec
  * @param newest the newest generation that the receiver has
  */
 record TransferAdmission(

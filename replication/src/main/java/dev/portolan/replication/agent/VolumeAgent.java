@@ -25,8 +25,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The volume agent of one member cluster. Provides the write gate, reconciles the member's
- * VolumeGroup objects, renews leases, and takes, sends and receives snapshot generations.
+ * Replicates and fences volumes in one member cluster. Each VolumeGroup object makes the member
+ * either the primary of some volumes, which writes them under a lease and sends snapshots, or a
+ * secondary, which receives the snapshots. The agent's write gate denies pods' writes to those
+ * volumes unless the member holds the lease.
  *
  * <p>The agent keeps running through API and peer failures. After a restart it loads its persisted
  * state before it exposes the gate. {@link #close} stops its threads; protected volumes then stay

@@ -17,6 +17,10 @@ import java.util.Optional;
  * Prepares a member's volumes for a change of primary: preserves local writes that may not have
  * been replicated, and restores a snapshot generation on promotion. Callers hold the lock of the
  * {@link GroupAgent}.
+ *
+ * <p>The primary is the only member that writes the volumes, and each grant of that role starts a
+ * new epoch. Writes that the next primary never received (divergence) are saved for manual recovery
+ * and never merged.
  */
 final class VolumeHandover {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeHandover.class);

@@ -10,7 +10,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Renews the lease of one volume group while this member is its primary. Not thread-safe. */
+/**
+ * Renews the lease of one volume group while this member is its primary, the only member that may
+ * write it. Each renewal extends the time for which the gate permits writes. The control cluster
+ * deposes a primary by overwriting the Lease with a higher fencing token (epoch). Not thread-safe.
+ */
 final class VolumeLeaseRenewer {
     private final ClusterName self;
     private final GroupName group;

@@ -13,6 +13,9 @@ import java.util.Optional;
  * A leader that later overwrites the Lease therefore knows when it expires at the latest. The
  * lease's age is the greater of its monotonic and wall-clock ages, because a suspend stops the
  * first clock and an adjustment moves the second.
+ *
+ * @param ledger the member's persisted role and fencing token (epoch)
+ * @param lease the latest successful renewal; writes are denied without one
  */
 public record WriteFence(EpochLedger ledger, Optional<Lease> lease) {
     /** A renewed lease, with its start on both local clocks. */

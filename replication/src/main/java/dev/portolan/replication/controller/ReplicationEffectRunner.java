@@ -28,8 +28,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Executes the effects of one reconciliation against the store, the Raft log and the member
- * clusters. Does not retry: the next reconciliation requests a failed effect again.
+ * Executes the effects of one reconciliation of a ProtectedApplication against the store, the Raft
+ * log and the member clusters. Does not retry: the next reconciliation requests a failed effect
+ * again.
  */
 final class ReplicationEffectRunner {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationEffectRunner.class);
@@ -76,6 +77,10 @@ final class ReplicationEffectRunner {
         }
     }
 
+    /**
+     * Commits a log entry that grants write access to one member under the next fencing token
+     * (epoch). Returns false if the expected epoch or the term is stale.
+     */
     private boolean raiseEpoch(ReplicationEffect.RaiseEpoch raise, Term term) {
         return switch (epochs.raise(
                 raise.group(),
@@ -104,6 +109,10 @@ final class ReplicationEffectRunner {
         };
     }
 
+    /**
+     * Overwrites the Lease with the new epoch and holder, so that the old holder cannot renew it.
+     * Returns false if the Lease changed since it was read.
+     */
     private boolean sealLease(ReplicationEffect.SealLease seal) {
         ResourceKey key = seal.lease().key();
         Optional<StoredObject> current = store.get(key, ReadConsistency.LOCAL);

@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reconciles one protected application, as a pure function {@code (state, view, now) → (state,
- * effects)}. The state holds only timers, so a new leader can start from {@link State#INITIAL} at
- * any point.
+ * Reconciles the volume replication and failover of one ProtectedApplication, as a pure function
+ * {@code (state, view, now) → (state, effects)}. The state holds only timers, so a new leader can
+ * start from {@link State#INITIAL} at any point.
  */
 public final class ReplicationReconciler {
 
@@ -99,6 +99,10 @@ public final class ReplicationReconciler {
         return new Result(new State(timersByGroup, lastStatusUpdate), effects);
     }
 
+    /**
+     * Returns true at once for a significant change, such as a new phase. Snapshot numbers and lags
+     * change constantly, so they are written at most once per status interval.
+     */
     private boolean isStatusUpdateDue(
             ProtectionStatusChange change, Optional<Duration> lastStatusUpdate, ReconcileTime now) {
         return !change.before().equals(change.after())

@@ -9,8 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The identity of a snapshot generation. Includes the epoch, because different primaries may use
- * the same number. Ordered by epoch, then by number.
+ * The identity of a generation, a numbered snapshot of a volume group. Includes the writer's
+ * fencing token (epoch), because a partitioned writer and its successor may use the same number.
+ * Ordered by epoch, then by number.
  */
 public record GenerationId(Epoch epoch, Generation number) implements Comparable<GenerationId> {
     private static final Pattern DIRECTORY_NAME = Pattern.compile("e(\\d+)-g(\\d+)");

@@ -19,10 +19,12 @@ import java.util.stream.Stream;
 /**
  * The directory layout of a {@link GenerationStore}: {@code e5-g41} (epoch 5, generation 41) with
  * {@code manifest} and {@code content/CLAIM/PATH}, plus {@code staging-…}, {@code divergence-e5}
- * and {@code damaged-e5-g41}.
+ * and {@code damaged-e5-g41}. These three hold unfinished work, a deposed writer's unreplicated
+ * data, and a corrupt generation.
  *
- * <p>A generation is added or removed by one atomic rename. Callers must not use the same directory
- * from two threads.
+ * <p>A generation is a numbered snapshot of a volume group, and the epoch is its writer's fencing
+ * token. A generation is added or removed by one atomic rename. Callers must not use the same
+ * directory from two threads.
  */
 final class GenerationLayout {
     static final String MANIFEST = "manifest";

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The on-disk store of one volume group's snapshot generations on one member. Each has {@code
- * e5-g41/manifest} and {@code e5-g41/content/CLAIM/PATH}.
+ * The on-disk store of one volume group's numbered snapshots (generations) on one member.
+ * Generation 41, taken under the fencing token (epoch) 5, has {@code e5-g41/manifest} and {@code
+ * e5-g41/content/CLAIM/PATH}.
  *
  * <p>A generation is built in {@code staging-…}, synced, and published by an atomic rename. Removal
  * is also a rename, so a power loss never leaves a partial generation. Generations are immutable.
@@ -186,8 +187,9 @@ public final class GenerationStore {
     }
 
     /**
-     * Durably deletes the generations of earlier epochs that are numbered above {@code floor}. The
-     * new primary started without them, so they are not part of its history.
+     * Durably deletes the generations of earlier epochs that are numbered above {@code floor}, the
+     * generation from which the group's new writer started. They contain writes that the new writer
+     * lacks.
      */
     public synchronized void dropDiverged(Epoch epoch, Generation floor) {
         try {
@@ -255,8 +257,9 @@ public final class GenerationStore {
     }
 
     /**
-     * Copies the volumes to {@code divergence-eN} for manual recovery, unless that directory
-     * exists. The copy is never deleted automatically.
+     * Copies a deposed writer's volumes, which may hold unreplicated writes, to {@code
+     * divergence-eN} for manual recovery, unless that directory exists. The copy is never deleted
+     * automatically.
      *
      * @return the divergence directory
      */

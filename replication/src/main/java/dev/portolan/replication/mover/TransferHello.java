@@ -13,10 +13,11 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The first message from the sender of a transfer, which names the sender and the snapshot
- * generation that it offers.
+ * The first message from the sender of a volume snapshot, which names the sender and the snapshot
+ * (generation) that it offers.
  *
- * @param epoch the epoch in which the sender claims to be the primary
+ * @param epoch the fencing token under which the sender claims to be the volumes' writer; the
+ *     receiver rejects any but its current one
  */
 public record TransferHello(
         GroupName group, Epoch epoch, ClusterName sender, GenerationId generation) {

@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Selects the member clusters that hold the replicas of a volume group.
+ * Selects the member clusters that hold the replicas of a volume group: standby copies of the
+ * volumes that the primary member writes.
  *
  * <p>A replica needs a failure domain of its own, the claims' storage classes, and a cluster where
  * the workload could run. Current replicas are kept while they are eligible; other candidates are

@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /**
  * Resynchronizes a volume group's epoch with the member clusters after the control cluster was
- * restored from a backup.
+ * restored from a backup. The epoch is the fencing token of a grant, the log entry that makes one
+ * member the group's writer (primary).
  *
  * <p>The primary may have changed since the backup. Agents reject epochs below the highest they
  * have seen, and an epoch must never have two primaries. No lease is therefore issued until every
@@ -26,7 +27,7 @@ final class EpochResync {
 
     /**
      * Returns the next resynchronization step, or empty if the log is up to date or a lease already
-     * exists.
+     * exists. Backups contain no leases, so a lease shows that no resynchronization is pending.
      */
     static Optional<GroupDecision> decideIfBehind(GroupState state) {
         if (state.group().lease().isPresent()) {
@@ -90,6 +91,11 @@ final class EpochResync {
         return raiseEpochTo(state, highestSeen, grant.primary(), newest);
     }
 
+    /**
+     * Returns one grant for each missing epoch, because a log entry raises the epoch only by one.
+     *
+     * @param floor the snapshot from which the primary starts
+     */
     private static GroupDecision raiseEpochTo(
             GroupState state, Epoch targetEpoch, ClusterName primary, Generation floor) {
         String reason =

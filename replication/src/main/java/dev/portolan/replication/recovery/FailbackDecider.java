@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the steps of a failback: the planned, lossless move of the primary role to the preferred
- * member cluster.
+ * Decides the steps of a failback: the planned, lossless move of the primary role, the right to
+ * write a volume group, to the preferred member cluster.
  *
- * <p>The primary stops writing and sends a final snapshot generation. The epoch is raised only when
- * the preferred member holds exactly that generation. Otherwise the failback is aborted, and the
- * primary resumes in a new epoch. Pure.
+ * <p>The primary stops writing and sends a final snapshot (generation). The preferred member is
+ * granted the role, under the next fencing token (epoch), only when it holds exactly that
+ * generation. Otherwise the failback is aborted, and the primary resumes in a new epoch. Pure.
  */
 final class FailbackDecider {
     private final ReplicationOptions options;
@@ -153,6 +153,10 @@ final class FailbackDecider {
                 });
     }
 
+    /**
+     * Grants the role to the same primary again. This needs a new epoch, because a member that
+     * stepped down never writes in the old one again.
+     */
     private static GroupDecision abort(GroupState state, VolumeGroup volumeGroup, String detail) {
         Grant grant = state.grant();
         Generation floor =

@@ -19,6 +19,10 @@ import java.util.Optional;
 /**
  * Decides whether, when and to which replica a volume group fails over while its primary's cluster
  * is not ready. Pure.
+ *
+ * <p>The primary is the member that the current grant allows to write; replicas hold its numbered
+ * snapshots (generations). A replica can take over if it is ready, and its newest snapshot is
+ * verified, within the policy's lag limit, and part of the primary's history (lineage).
  */
 final class FailoverDecider {
     private FailoverDecider() {}
@@ -159,7 +163,8 @@ final class FailoverDecider {
     }
 
     private static GroupDecision waiting(GroupState state, String reason) {
-        // Unless an agent enforces the lease, the lost primary keeps writing.
+        // The status names a primary only once its agent has confirmed that it enforces the lease.
+        // Without that, the lost primary may keep writing.
         boolean enforced = state.context().application().status().primary().isPresent();
         return enforced
                 ? state.fenced(ProtectionPhase.Fenced, reason)

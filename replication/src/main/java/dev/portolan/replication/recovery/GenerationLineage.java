@@ -9,6 +9,10 @@ import dev.portolan.model.volume.VolumeGroup;
  * Tests whether a snapshot generation belongs to the current history of a volume group. The number
  * alone is ambiguous: a partitioned primary may take a snapshot that its successor never receives,
  * and the successor then reuses the number.
+ *
+ * <p>A grant is the log entry that makes one member the group's writer (primary). It carries an
+ * increasing fencing token (epoch), and the number of the snapshot from which that primary starts
+ * (floor).
  */
 public final class GenerationLineage {
     private GenerationLineage() {}

@@ -3,8 +3,9 @@ package dev.portolan.replication.recovery;
 import java.util.Locale;
 
 /**
- * The cause of an epoch change. Its lower-case name is stored as the prefix of the grant's reason,
- * so that a new leader can tell which transition is in progress.
+ * The cause of a grant: a log entry that makes one member the writer (primary) of a volume group,
+ * under a new fencing token (epoch). The lower-case name is stored as the prefix of the grant's
+ * reason, so that a new leader can tell which transition is in progress.
  */
 enum GrantCause {
     FIRST,

@@ -14,6 +14,8 @@ import java.util.Optional;
  *
  * @param effects the effects, in execution order
  * @param reason a human-readable explanation for the status
+ * @param grant the member that may write (primary) and its fencing token (epoch); empty until one
+ *     is chosen
  * @param writable whether the granted primary accepts writes in the current epoch
  * @param fenced whether all other members are unable to write
  * @param replicas the members selected to hold replicas
@@ -40,7 +42,8 @@ public record GroupDecision(
      * leader safely restarts the waits.
      *
      * @param epoch the epoch that the timers belong to
-     * @param sealedSince when the Lease was first observed with this epoch
+     * @param sealedSince when the Lease was first observed with this epoch, after which the old
+     *     primary cannot renew it
      * @param stepDownSince when the step-down request was first observed
      * @param primaryLostSince when the primary's cluster was first observed not ready
      */

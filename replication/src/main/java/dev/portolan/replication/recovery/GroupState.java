@@ -15,6 +15,9 @@ import java.util.Optional;
 /**
  * The state of one volume group under its current grant. This is the input of the recovery
  * deciders, and has factory methods for their decisions.
+ *
+ * <p>A grant names the one member that may write (primary), its fencing token (epoch), and the
+ * snapshot from which it starts (floor). A generation is a numbered snapshot of the group.
  */
 record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTimers timers) {
     GroupState withTimers(WaitTimers next) {

@@ -13,6 +13,9 @@ import java.util.Optional;
 /**
  * Chooses the first primary of a volume group: the primary of the application's other groups, or
  * else the member cluster where the workload was placed. Pure.
+ *
+ * <p>The primary is the only member that may write the group's volumes. The choice is committed to
+ * the Raft log as a grant with the first fencing token (epoch).
  */
 final class InitialGrantDecider {
     private InitialGrantDecider() {}

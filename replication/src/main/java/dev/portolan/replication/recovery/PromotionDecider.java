@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides when the primary of a new epoch may start writing. Applies after the Lease was
- * overwritten with the new epoch, and withholds the primary's spec until no older lease can still
- * be valid. Pure.
+ * Decides when a volume group's new primary, its only permitted writer, may start writing. Applies
+ * after the Lease was sealed: overwritten with the new fencing token (epoch), so that the old
+ * primary cannot renew it. The VolumeGroup spec that promotes the new primary is withheld until the
+ * last renewal must have expired. Pure.
  */
 final class PromotionDecider {
     private final Duration maxClockDrift;
@@ -47,7 +48,10 @@ final class PromotionDecider {
         return state.fenced(state.transitionPhase(), cause).prependEffects(effects);
     }
 
-    /** Returns the time for which the primary of an older epoch may still write. */
+    /**
+     * Returns the time for which the primary of an older epoch may still write. There is no wait in
+     * the first epoch, or if the previous primary has confirmed that it stopped writing.
+     */
     private Duration remainingLeaseTime(GroupState state) {
         Epoch epoch = state.grant().epoch();
         boolean isFirstEpoch = epoch.equals(Epoch.NONE.next());

@@ -1,10 +1,20 @@
 package dev.portolan.replication.recovery;
 
-/** The values of {@code ProtectedApplication.status.phase}. */
+/**
+ * The values of {@code ProtectedApplication.status.phase}. The primary is the member cluster that
+ * writes the application's volumes.
+ */
 public enum ProtectionPhase {
+    /** Replication is being set up, or too few members hold a usable snapshot. */
     Protecting,
+    /** The primary is writable, and enough other members hold a usable snapshot. */
     Protected,
+    /** Another member is taking over from a lost primary. */
     FailingOver,
+    /** The primary role is returning to the preferred member. */
     FailingBack,
+    /**
+     * The primary's cluster is not ready and no failover has started. No other member may write.
+     */
     Fenced
 }

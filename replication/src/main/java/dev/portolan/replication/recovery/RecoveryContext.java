@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** The input that all volume groups of an application share during one reconciliation. */
+/**
+ * The input that all volume groups of an application share during one reconciliation. A volume
+ * group is a set of volumes that are replicated and failed over together.
+ */
 public record RecoveryContext(
         ApplicationView view, ReplicationPolicy.Spec policy, Term term, ReconcileTime now) {
     ProtectedApplication application() {
@@ -20,8 +23,9 @@ public record RecoveryContext(
     }
 
     /**
-     * Returns the primary of the sibling group with the highest epoch. Used to keep all groups of
-     * an application on one member.
+     * Returns the writing member (primary) of the application's other groups. If they differ, the
+     * group with the highest fencing token (epoch) wins. Used to keep all groups of an application
+     * on one member.
      */
     Optional<ClusterName> primaryOfOtherGroups(GroupView group) {
         return view.groups().stream()

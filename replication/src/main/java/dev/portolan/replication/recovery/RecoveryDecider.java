@@ -21,9 +21,10 @@ import java.util.Optional;
  * grant, the Lease, and the members' VolumeGroup objects), so a new leader resumes where the
  * previous one stopped. Pure.
  *
- * <p>This order rules out two writers: raise the epoch in the Raft log; <em>seal</em> the Lease by
- * overwriting it with the new epoch; wait until older renewals have expired, unless the old primary
- * confirmed its step-down; then promote the new primary. See the module's README.
+ * <p>The grant is the log entry that names the one member that may write (primary) and its fencing
+ * token (epoch). This order rules out two writers: raise the epoch in the Raft log; <em>seal</em>
+ * the Lease by overwriting it with the new epoch; wait until older renewals have expired, unless
+ * the old primary confirmed its step-down; then promote the new primary. See the module's README.
  *
  * <p>This class identifies the stage and delegates to {@link InitialGrantDecider}, {@link
  * PromotionDecider}, {@link SteadyStateDecider}, {@link FailbackDecider}, {@link FailoverDecider}
@@ -110,6 +111,10 @@ public final class RecoveryDecider {
         return decision.withReplicas(specs.selection());
     }
 
+    /**
+     * Chooses between steady state and failback. A primary that has the role Secondary, or has
+     * taken its final snapshot, was asked to step down for a failback.
+     */
     private GroupDecision decideAfterPromotion(
             GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
         return volumeGroup.spec().role() == VolumeGroup.Role.Primary

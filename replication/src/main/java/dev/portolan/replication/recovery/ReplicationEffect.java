@@ -20,6 +20,10 @@ import java.util.Optional;
 public sealed interface ReplicationEffect {
     /**
      * Commits a grant for the next epoch to the Raft log, if the current epoch is {@code expected}.
+     * The grant makes {@code primary} the only member that may write the volume group, with the
+     * epoch as its fencing token.
+     *
+     * @param floor the snapshot from which the primary starts
      */
     record RaiseEpoch(
             GroupName group, Epoch expected, ClusterName primary, Generation floor, String reason)

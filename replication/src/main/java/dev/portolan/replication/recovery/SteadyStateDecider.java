@@ -11,6 +11,10 @@ import java.util.Optional;
 /**
  * Decides the next step of a volume group whose primary has been promoted: starts a failover or
  * failback if one is due, and otherwise keeps the members' specs up to date. Pure.
+ *
+ * <p>The primary is the member that the current grant allows to write. It counts as writable once
+ * its agent reports so under the grant's fencing token (epoch). The group is Protected once enough
+ * other members hold a usable snapshot (generation).
  */
 final class SteadyStateDecider {
     private final FailbackDecider failback;

@@ -22,7 +22,9 @@ import java.util.TreeSet;
 
 /**
  * Builds each member cluster's desired VolumeGroup spec for the current grant, and the effects that
- * apply those specs.
+ * apply those specs. The grant names the one member that may write (primary), its fencing token
+ * (epoch), and the snapshot from which it starts (floor). The primary sends the secondaries a
+ * numbered snapshot (generation) three times per RPO period, but at most once per second.
  */
 final class VolumeGroupSpecs {
     private static final Duration MIN_SNAPSHOT_INTERVAL = Duration.ofSeconds(1);

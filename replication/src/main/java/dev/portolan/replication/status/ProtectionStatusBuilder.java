@@ -21,6 +21,11 @@ import java.util.Optional;
 /**
  * Builds the status of a ProtectedApplication from the decisions for its volume groups. The group
  * in the worst phase determines the phase and reason. Pure.
+ *
+ * <p>The condition Protected says that enough members hold a snapshot (generation), RpoMet that
+ * those snapshots are recent enough, and Fenced that only one member, the primary, can write. The
+ * status keeps the previous primary and its fencing token (epoch) until all groups are writable on
+ * one member.
  */
 public final class ProtectionStatusBuilder {
     private static final String PROTECTED = "Protected";
@@ -95,6 +100,8 @@ public final class ProtectionStatusBuilder {
     }
 
     /**
+     * Returns the Fenced condition.
+     *
      * @param confirmed whether an agent has ever reported writing under a lease
      */
     private static Condition fencedCondition(

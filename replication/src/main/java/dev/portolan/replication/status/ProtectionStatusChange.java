@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
  * status at once, and which events to record. Pure.
  */
 public record ProtectionStatusChange(Status before, Status after) {
-    /** Returns true if anything other than generations, lags, timestamps and messages changed. */
+    /**
+     * Returns true if anything other than snapshot numbers (generations), lags, timestamps and
+     * messages changed. These fields change constantly during normal replication.
+     */
     public boolean isSignificant() {
         return !withoutVolatileFields(before).equals(withoutVolatileFields(after));
     }

@@ -18,15 +18,17 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Computes {@code ProtectedApplication.status.replicas}, the generation and lag of each replica,
- * from the members' VolumeGroup statuses. Pure.
+ * Computes {@code ProtectedApplication.status.replicas}: for each member that holds a standby copy
+ * of the volumes, the number (generation), time ({@code cutTime}) and age of its newest snapshot.
+ * The input is the members' VolumeGroup statuses. Pure.
  */
 final class ReplicaStatuses {
     private ReplicaStatuses() {}
 
     /**
-     * Returns one entry per replica member. The group with the lowest generation determines the
-     * entry, because recovery needs all groups.
+     * Returns one entry per replica member. An application's volumes may form several groups, each
+     * with its own snapshots at the same interval. The group with the lowest generation determines
+     * the entry, because recovery needs all groups.
      */
     static List<Replica> of(ApplicationView view, List<GroupDecision> decisions, Instant now) {
         var members = new TreeSet<ClusterName>();
@@ -50,6 +52,12 @@ final class ReplicaStatuses {
         return replicas;
     }
 
+    /**
+     * Returns the state of one group's copy on a member. A snapshot counts only if it was verified
+     * against its digests and belongs to the history (lineage) of the current writer, which the
+     * grant names. Any other, such as a deposed writer's snapshot that its successor never
+     * received, cannot serve a failover and is reported as no snapshot.
+     */
     private static Replica replica(
             ApplicationView view,
             GroupView group,

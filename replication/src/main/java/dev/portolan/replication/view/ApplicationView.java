@@ -46,7 +46,8 @@ public record ApplicationView(
      * The observed state of one volume group: claims that are snapshotted together.
      *
      * @param claims the group's claims, with federation-level storage class names
-     * @param grant the current epoch and primary, from a linearizable read
+     * @param grant the member that may write (primary) and its fencing token (epoch), from a
+     *     linearizable read
      * @param reachable the members that responded to the request for their VolumeGroup
      * @param volumeGroups the VolumeGroup object of each reachable member that has one
      */

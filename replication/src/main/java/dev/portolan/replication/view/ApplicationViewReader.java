@@ -44,7 +44,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Reads an {@link ApplicationView} from the store, the Raft log and the member clusters. */
+/**
+ * Reads an {@link ApplicationView} from the store, the Raft log and the member clusters. The view
+ * is the input for reconciling the volume replication of one ProtectedApplication.
+ */
 public final class ApplicationViewReader {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationViewReader.class);
 
@@ -99,6 +102,11 @@ public final class ApplicationViewReader {
                 groups);
     }
 
+    /**
+     * Reads the state of one volume group. Ready members are queried once the group has a grant,
+     * the log entry that names its writer. After a restore from backup, all members are queried
+     * until a lease exists again, because any of them may know of a newer grant.
+     */
     private GroupView readGroup(
             ProtectedApplication application,
             ProtectedApplication.Group group,

@@ -19,6 +19,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests the rules that keep two member clusters from writing the same replicated volumes. A member
+ * writes only as the primary of the highest epoch (fencing token) that it has seen, and only under
+ * a valid lease.
+ *
+ * <p>The first primary and a re-appointed one keep their volumes ("in place"); any other restores a
+ * snapshot (generation) first. A deposed primary saves its unreplicated writes (divergence).
+ */
 class EpochLedgerTest {
     private static final EpochLedger INITIAL =
             EpochLedger.initial("shop/orders/data", new Namespace("shop"));

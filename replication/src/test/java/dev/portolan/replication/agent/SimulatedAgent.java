@@ -23,6 +23,9 @@ import java.util.TreeMap;
  * A volume agent for the fencing simulation: the real {@link EpochLedger} and {@link WriteFence}
  * over a volume that is a list of integers. Persistent state survives {@link #restart}. A paused
  * agent does nothing, and handles pending responses when it resumes.
+ *
+ * <p>As primary, the agent writes under a lease and sends numbered snapshots (generations) to its
+ * peers. Each grant of that role has a higher epoch, the fencing token.
  */
 public final class SimulatedAgent {
     private static final Duration LEASE_DURATION = Duration.ofSeconds(2);
@@ -169,6 +172,10 @@ public final class SimulatedAgent {
         }
     }
 
+    /**
+     * Becomes primary by restoring the given snapshot, or a newer one that the previous primary
+     * delivered meanwhile.
+     */
     private void promote(Generation from) {
         Optional<Snapshot> newest =
                 Optional.ofNullable(generations.lastEntry())
@@ -207,6 +214,10 @@ public final class SimulatedAgent {
         }
     }
 
+    /**
+     * Deletes former primaries' snapshots that are newer than {@code floor}, the one from which the
+     * current primary started.
+     */
     private void dropDiverged(Generation floor) {
         generations
                 .keySet()

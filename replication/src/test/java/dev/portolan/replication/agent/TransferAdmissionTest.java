@@ -16,6 +16,11 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Checks that a member accepts a volume snapshot (generation) only as a secondary, and only from
+ * the primary of its current epoch (fencing token). Otherwise a deposed primary could replace newer
+ * data.
+ */
 class TransferAdmissionTest {
     private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
     private static final ClusterName SELF = new ClusterName("ams");
@@ -58,6 +63,12 @@ class TransferAdmissionTest {
                 .contains("ams already has the newer generation e5-g42");
     }
 
+    /**
+     * Returns the rules of a receiver in epoch 5.
+     *
+     * @param writerEpoch the epoch of its own writes that it has yet to save, or 0 if there are
+     *     none
+     */
     private static TransferAdmission admission(Role role, long writerEpoch, long newestGeneration) {
         return new TransferAdmission(
                 SELF,

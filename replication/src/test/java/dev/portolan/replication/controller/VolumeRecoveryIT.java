@@ -28,6 +28,10 @@ import java.util.stream.Stream;
 /**
  * Tests failover, failback and restore with real agents, directories and sockets, by comparing a
  * database's journal byte for byte.
+ *
+ * <p>Only one member, the primary, may write the volume, and each grant of that role increments the
+ * epoch. A failover may lose the writes since the last snapshot, which the old primary saves in a
+ * divergence directory. A failback to the preferred member must lose none.
  */
 @Timeout(90)
 class VolumeRecoveryIT {

@@ -13,6 +13,8 @@ import java.util.Optional;
 
 /**
  * An in-memory {@link EpochStore} that rejects stale terms and epochs like the real state machine.
+ * A grant names the member that may write a volume group, under an increasing fencing token, the
+ * epoch.
  */
 public final class FakeEpochs implements EpochStore {
     private final Map<GroupName, Grant> grants = new HashMap<>();

@@ -225,7 +225,10 @@ public final class ReplicationTestbed implements AutoCloseable {
                         ""));
     }
 
-    /** Returns the grant that a backup taken now would contain. */
+    /**
+     * Returns the grant, the record of the volume's writer and fencing token, that a backup of the
+     * control cluster would contain now.
+     */
     public Optional<Grant> backup() {
         return epochs.current(GROUP);
     }

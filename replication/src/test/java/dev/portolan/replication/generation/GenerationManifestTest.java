@@ -12,6 +12,10 @@ import org.junit.jupiter.api.Test;
 import java.time.Instant;
 import java.util.List;
 
+/**
+ * Checks that a volume snapshot's file list has no entry at or below a symbolic link. The list
+ * comes from a peer, and restoring such an entry could write into another tenant's volume.
+ */
 final class GenerationManifestTest {
     @Test
     void noEntryLeadsThroughASymbolicLink() {

@@ -24,6 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+/**
+ * Checks that stored volume snapshots (generations) are durable, and that a corrupt one is moved
+ * aside without affecting the others. The directory {@code e5-g2} holds snapshot 2, taken under the
+ * fencing token (epoch) 5.
+ */
 class GenerationStoreTest {
     private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
     private static final Epoch EPOCH = new Epoch(5);

@@ -20,6 +20,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 
+/**
+ * Checks that a peer cannot exhaust the receiver's memory during a volume snapshot transfer. A
+ * manifest is the snapshot's file list; each of its frames announces the total size, and small
+ * manifests bypass the shared memory budget.
+ */
 class FrameLimitsTest {
     @Test
     void anOversizedFrameIsRefusedBeforeItsPayloadIsAllocated() throws IOException {

@@ -43,6 +43,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
+/**
+ * Tests the transfer of volume snapshots (generations) over real sockets. Only the 16 KiB pages
+ * that the receiver lacks are sent, and a partial or corrupt transfer is never stored. The
+ * directory {@code e5-g1} holds snapshot 1, taken under the fencing token (epoch) 5.
+ */
 @Timeout(60)
 class GenerationTransferIT {
     private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");

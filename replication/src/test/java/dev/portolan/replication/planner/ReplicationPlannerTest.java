@@ -22,6 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests the choice of member clusters for standby copies (replicas) of volumes that "fra" writes. A
+ * copy is useful only where the workload could run after a failover, so the scheduler's rejections
+ * apply. The filter "primary" is exempt, because it only says that the data is elsewhere now.
+ */
 class ReplicationPlannerTest {
     private static final Instant NOW = Instant.parse("2026-01-02T00:00:00Z");
     private final ReplicationPlanner planner = new ReplicationPlanner(ReplicationOptions.DEFAULTS);

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A deterministic simulation of the fencing protocol. Runs the real reconciler and the agents' real
- * fencing logic on one thread in virtual time; one seed determines every choice.
+ * A deterministic simulation of the fencing protocol, which lets only one member cluster at a time
+ * write a replicated volume. Runs the real reconciler and the agents' real fencing logic on one
+ * thread in virtual time; one seed determines every choice.
  *
  * <p>Injected faults: overlapping leaders, lost and delayed messages, partitioned, paused and
  * restarted members, clock drift, and restores of the control cluster from a backup.

@@ -10,8 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks over many random fault schedules that there is at most one writer, and that every new
- * primary starts from a prefix of the write history.
+ * Checks over many random fault schedules that at most one member cluster, the primary, writes a
+ * replicated volume, and that every new primary starts from a prefix of the write history. Once the
+ * faults end, the preferred member "a" must be primary again. A grant appoints a primary, so the
+ * number of grants shows that the faults did cause failovers.
  */
 class FencingSimulationTest {
     private static final int SEEDS = 200;

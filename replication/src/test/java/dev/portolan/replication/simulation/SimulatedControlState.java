@@ -13,8 +13,9 @@ import dev.portolan.replication.view.ApplicationView.ObservedLease;
 import java.util.Optional;
 
 /**
- * The control cluster's stored state in {@link FencingSimulation}: the grant, the lease and the
- * application status. Can be destroyed and restored from the latest backup.
+ * The control cluster's stored state in {@link FencingSimulation}: the grant (the member that may
+ * write the volume, and its fencing token), the lease and the application status. Can be destroyed
+ * and restored from the latest backup.
  */
 final class SimulatedControlState {
     /** The content of a backup. Leases are not backed up. */

@@ -56,7 +56,7 @@ final class SimulatedLeaders {
         this.history = history;
     }
 
-    /** Returns the number of grants committed. */
+    /** Returns the number of grants committed. Each appoints a member as the volume's writer. */
     int grantCount() {
         return grantCount;
     }
@@ -119,6 +119,10 @@ final class SimulatedLeaders {
                         volumeGroups));
     }
 
+    /**
+     * Returns true after a restore from backup, when even members that are not ready are queried,
+     * because any of them may know of a newer writer.
+     */
     private boolean queriesAllMembers() {
         return control.lease().isEmpty() && control.grant().filter(Grant::isRestored).isPresent();
     }

@@ -12,6 +12,9 @@ import java.util.Map;
  * The invariant checker of the fencing simulation. Records events in true time order, and checks
  * that each epoch has one writer, writes never go back to an older epoch, at most one gate is open,
  * and every promotion starts from a prefix of the earlier writes.
+ *
+ * <p>A grant allows one member to write a volume, under an increasing fencing token (epoch). A
+ * promotion is that member's takeover, and an open gate means that a member accepts writes.
  */
 final class WriteHistory {
     private final long seed;

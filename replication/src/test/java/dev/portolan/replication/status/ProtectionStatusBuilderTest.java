@@ -24,6 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Checks that a ProtectedApplication's conditions claim no safety without evidence. Fenced, which
+ * says that only one member can write, needs an agent's confirmation that it enforces the lease. A
+ * status that names a primary records that confirmation.
+ */
 class ProtectionStatusBuilderTest {
     private static final ProtectedApplication.Status CONFIRMED =
             new ProtectedApplication.Status(
@@ -50,6 +55,10 @@ class ProtectionStatusBuilderTest {
                 .isEqualTo(status);
     }
 
+    /**
+     * Returns the status once the controller has assigned the Lease to a member that is not
+     * writable yet.
+     */
     private static ProtectedApplication.Status afterSeal(ProtectedApplication.Status before) {
         var policy =
                 Document.parse("{\"rpo\": \"5s\", \"replicas\": 1}")

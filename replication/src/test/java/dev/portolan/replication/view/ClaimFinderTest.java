@@ -11,6 +11,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Optional;
 
+/**
+ * Tests the listing of a workload's PersistentVolumeClaims against hostile manifests. Agents use
+ * claim names in file paths and URLs, and a StatefulSet has one claim per replica and claim
+ * template.
+ */
 class ClaimFinderTest {
     @ParameterizedTest
     @ValueSource(

@@ -3,8 +3,9 @@ package dev.portolan.scheduler.divide;
 import java.util.List;
 
 /**
- * Divides new replicas in proportion to free capacity. Existing replicas stay, because free
- * capacity changes constantly. A scale-down removes replicas in proportion to the current shares.
+ * Divides new replicas among slots (clusters or groups of clusters) in proportion to free capacity.
+ * Existing replicas stay, because free capacity changes constantly. A scale-down removes replicas
+ * in proportion to each slot's current count.
  */
 public final class CapacityDivision implements DivisionStrategy {
     @Override

@@ -3,8 +3,8 @@ package dev.portolan.scheduler.divide;
 import java.util.List;
 
 /**
- * Divides replicas equally, as far as capacity allows. The remainder goes to the slots that run the
- * most now, then to the best-ranked.
+ * Divides replicas equally among slots (clusters or groups of clusters), as far as capacity allows.
+ * The remainder goes to the slots that run the most now, then to the best-ranked.
  */
 public final class EvenDivision implements DivisionStrategy {
     @Override

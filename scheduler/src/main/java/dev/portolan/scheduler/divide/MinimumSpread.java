@@ -3,7 +3,11 @@ package dev.portolan.scheduler.divide;
 import java.util.Arrays;
 import java.util.List;
 
-/** Adjusts a division to satisfy the {@code minGroups} of spread rules. */
+/**
+ * Adjusts a division of replicas to satisfy the {@code minGroups} of spread rules, such as "at
+ * least two regions". A slot is a cluster or a group of clusters, and its share is the number of
+ * replicas that it gets. The shares are modified in place.
+ */
 public final class MinimumSpread {
     private MinimumSpread() {}
 
@@ -33,8 +37,9 @@ public final class MinimumSpread {
     }
 
     /**
-     * Raises every used slot to its minimum of replicas, so that it can spread them further.
-     * Changes nothing if there are too few replicas for that.
+     * Raises every used slot to the minimum that its inner spread rules need: a region that must
+     * use three clusters needs three replicas. Changes nothing if there are too few replicas for
+     * that.
      */
     public static void ensureMinShares(int[] shares, List<DivisionSlot> slots, int[] minimums) {
         int[] floors = new int[shares.length];

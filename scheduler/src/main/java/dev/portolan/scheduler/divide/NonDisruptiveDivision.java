@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Implements {@code avoidDisruption}: follows another strategy without moving running replicas. A
- * scale-up adds to slots below their ideal share, and a scale-down removes from slots above it.
+ * Implements a policy's {@code avoidDisruption}: follows another strategy without moving running
+ * replicas. A scale-up adds to slots (clusters or groups of clusters) that have fewer replicas than
+ * that strategy would give them, and a scale-down removes from slots that have more.
  */
 public final class NonDisruptiveDivision implements DivisionStrategy {
     private final DivisionStrategy delegate;

@@ -11,7 +11,10 @@ import java.util.stream.IntStream;
 
 /**
  * Adjusts a division to a policy's maximum skew and minimum replicas by moving one replica at a
- * time. Each step takes logarithmic time, since a policy can force a step per replica.
+ * time. A slot is a cluster or a group of clusters, and its share is the number of replicas that it
+ * gets. The shares are modified in place.
+ *
+ * <p>Each step takes logarithmic time, since a policy can force a step per replica.
  */
 public final class ShareBounds {
     private ShareBounds() {}

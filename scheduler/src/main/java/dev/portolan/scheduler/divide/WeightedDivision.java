@@ -3,8 +3,8 @@ package dev.portolan.scheduler.divide;
 import java.util.List;
 
 /**
- * Divides replicas in proportion to the policy's weights. Replicas beyond a slot's capacity go to
- * the other slots. A slot of weight 0 gets none.
+ * Divides replicas among slots (clusters or groups of clusters) in proportion to the policy's
+ * weights. Replicas beyond a slot's capacity go to the other slots. A slot of weight 0 gets none.
  */
 public final class WeightedDivision implements DivisionStrategy {
     @Override

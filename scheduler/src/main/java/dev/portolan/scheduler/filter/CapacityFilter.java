@@ -3,8 +3,9 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
- * Rejects new replicas on clusters that cannot fit the minimum share. Assigned replicas stay, since
- * their capacity is already reserved.
+ * Rejects new replicas on clusters that cannot fit the minimum share: one pod, or all parallel pods
+ * of a Job that must go to a single cluster. Assigned replicas stay, since their capacity is
+ * already reserved.
  */
 public final class CapacityFilter implements ClusterFilter {
     @Override

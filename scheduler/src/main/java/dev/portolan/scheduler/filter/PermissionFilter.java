@@ -6,8 +6,9 @@ import dev.portolan.model.placement.VolumeLocation;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
- * Refuses the clusters on which the policy's author lacks the verb {@code place}. Running replicas
- * stay, so that a mistake in a RoleBinding causes no outage.
+ * Rejects new replicas on clusters for which the policy's author, the user with whose permissions
+ * it acts, lacks the RBAC verb {@code place}. Running replicas stay, so that a mistake in a
+ * RoleBinding causes no outage.
  */
 public final class PermissionFilter implements ClusterFilter {
     @Override
@@ -29,7 +30,9 @@ public final class PermissionFilter implements ClusterFilter {
     }
 
     /**
-     * A volume replica that was placed with permission may still be promoted, and needs its pods.
+     * Returns true if the cluster holds the primary copy of the workload's replicated volumes, but
+     * not yet the workload. The copy was placed with permission, so the pods may follow a failover
+     * to it.
      */
     private static boolean isFailoverTarget(SchedulingContext context, int cluster) {
         for (VolumeLocation copy : context.request().volumes()) {

@@ -6,9 +6,9 @@ import dev.portolan.scheduler.fleet.SchedulingContext;
 import java.util.Optional;
 
 /**
- * Restricts a workload with protected volumes to the cluster that has their primary copy, even if
- * that cluster is down: two writers are worse than none. While there is no primary, replicas stay
- * where they are.
+ * Restricts a workload whose volumes are protected (replicated between clusters) to the cluster
+ * with the primary copy, the only writable one. This holds even if that cluster is down: two
+ * writers are worse than none. While there is no primary, replicas stay where they are.
  */
 public final class PrimaryVolumeFilter implements ClusterFilter {
     @Override

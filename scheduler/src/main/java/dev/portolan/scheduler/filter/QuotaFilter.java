@@ -4,8 +4,8 @@ import dev.portolan.scheduler.fleet.QuotaAllowance;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
 /**
- * Rejects new replicas on clusters where the namespace's quotas do not admit the minimum share.
- * Assigned replicas stay.
+ * Rejects new replicas on clusters where the namespace's quotas do not admit the minimum share: one
+ * pod, or all parallel pods of a Job that must go to a single cluster. Assigned replicas stay.
  */
 public final class QuotaFilter implements ClusterFilter {
     @Override

@@ -18,6 +18,9 @@ import java.util.TreeSet;
  * Keeps a workload with persistent data out of clusters where it would start without that data.
  * Another cluster is allowed only for additional replicas, never as a replacement. This filter
  * reads the results of the others, so it runs last.
+ *
+ * <p>A replica is pinned to the cluster that has its volumes. A shared claim is a
+ * PersistentVolumeClaim that all pods mount by name, so a usable cluster needs every such claim.
  */
 public final class VolumeAffinityFilter implements ClusterFilter {
     @Override
@@ -53,6 +56,10 @@ public final class VolumeAffinityFilter implements ClusterFilter {
         }
     }
 
+    /**
+     * Returns true if a further cluster would only add replicas. Every cluster with data must be
+     * able to keep its own, and the policy must not force a choice between old and new clusters.
+     */
     private static boolean mayExpand(
             SchedulingContext context, FilterResults results, Map<ClusterName, Integer> pinned) {
         PlacementPolicy.Spec policy = context.request().policy().spec();

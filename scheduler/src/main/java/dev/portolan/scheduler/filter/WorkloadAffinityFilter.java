@@ -15,9 +15,10 @@ import java.util.function.IntPredicate;
  * where a matching workload has replicas. If there are none, a workload that matches its own term
  * may go anywhere; any other waits, and keeps its running replicas.
  *
- * <p>Domains that the matching workloads must also leave are ignored, so that they do not wait for
- * each other. This filter therefore runs after the cluster affinity, taint and readiness filters. A
- * workload is never evicted to follow workloads that must themselves follow it.
+ * <p>A domain that the matching workloads must also leave, such as a drained cluster, does not
+ * count; otherwise each would wait there for the other to move first. This filter therefore runs
+ * after the cluster affinity, taint and readiness filters. If the affinity is mutual, a workload is
+ * never evicted to follow the others.
  */
 public final class WorkloadAffinityFilter implements ClusterFilter {
     @Override

@@ -97,6 +97,7 @@ public final class SchedulingContext {
                 && (clusterStatus.ready() > 0 || clusterStatus.observed().pods() > 0);
     }
 
+    /** Unassigns the replicas beyond the number of pods that the cluster agreed to create. */
     private void capAtAccepted(int cluster, int accepted) {
         refused.put(cluster, Math.max(0, replicas[cluster] - accepted));
         replicas[cluster] = Math.min(replicas[cluster], accepted);

@@ -63,6 +63,10 @@ public final class WorkloadFit {
         computeMaxPods();
     }
 
+    /**
+     * Records the workload's own reservations and usage. Nominated replicas, for which preemption
+     * is freeing capacity, count as reserved.
+     */
     private void addPlacement(Placement placement) {
         Stream.concat(placement.spec().clusters().stream(), placement.status().nominated().stream())
                 .forEach(share ->
@@ -93,6 +97,11 @@ public final class WorkloadFit {
                                 existing.used().plus(added.used())));
     }
 
+    /**
+     * Computes each cluster's available amount as the lower of two bounds: the free amount on its
+     * nodes minus the reservations whose pods do not run yet, and its capacity for Portolan minus
+     * all reservations.
+     */
     private void subtractClaims(int resource, double[] free) {
         for (int c = 0; c < free.length; c++) {
             ReservedCapacity reservedCapacity = claims.get(c);

@@ -48,11 +48,16 @@ final class BatchScheduler {
     private final CommitBuilder commitBuilder;
     private final WorkQueue workQueue;
     private final SkippedWorkloadReporter skipped;
+
+    /**
+     * Grace periods of new workloads that wait for the services they call, or their affinity
+     * targets, to be placed.
+     */
     private final GracePeriodTimers dependencyGrace = new GracePeriodTimers();
 
     /**
-     * Grace periods of preemptors whose nominated capacity does not currently appear in the
-     * members' reports.
+     * Grace periods of workloads that have preempted others, while the capacity freed (nominated)
+     * for them does not appear in the members' reports.
      */
     private final GracePeriodTimers nominationGrace = new GracePeriodTimers();
 

@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tracks templates that the scheduling loop deletes at a set time: unused capacity reservations,
- * and finished Jobs with {@code ttlSecondsAfterFinished}. Not thread-safe.
+ * Tracks the users' objects that the scheduling loop deletes at a set time: workloads that only
+ * reserve capacity until the time in an annotation, and finished Jobs with {@code
+ * ttlSecondsAfterFinished}. Not thread-safe.
  */
 final class ExpiringObjects {
     private record Expiry(Instant at, SchedulingEffect.Delete deletion) {}

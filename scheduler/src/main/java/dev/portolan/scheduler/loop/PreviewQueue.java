@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A queue of scheduling dry runs (previews) that serves namespaces round-robin. Fairness matters
- * because previews run on the scheduling loop's thread, and every ProtectedApplication requests one
- * periodically without any user being charged for it. Not thread-safe.
+ * A queue of scheduling dry runs (previews) that serves namespaces round-robin. Previews run on the
+ * scheduling loop's thread, so one namespace could otherwise delay all others. Per-user limits do
+ * not prevent that: every ProtectedApplication (a workload with replicated volumes) causes periodic
+ * previews that count against no user. Not thread-safe.
  */
 final class PreviewQueue {
     private final Map<Namespace, Deque<Request>> queues = new LinkedHashMap<>();

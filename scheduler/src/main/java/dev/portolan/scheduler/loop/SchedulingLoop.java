@@ -147,8 +147,9 @@ public final class SchedulingLoop {
                 workQueue.addAll(List.of(responded.placement()));
             }
             case SchedulingInput.WriteFailed failed -> {
-                // ExpiringObjects retries the deletion of a template if it is still expired.
-                // The work queue would take it for an orphaned Placement and delete it.
+                // Retry only Placements. Any other key is an expired workload, whose deletion
+                // ExpiringObjects retries. The work queue would mistake that key for an orphaned
+                // Placement and delete the workload even if it was renewed.
                 if (failed.key().type().equals(ResourceType.PLACEMENTS)) {
                     retryWithBackoff(failed.key(), now);
                 }
@@ -245,6 +246,10 @@ public final class SchedulingLoop {
     /**
      * Schedules the next batch and appends its effects. Returns true if another batch can start
      * immediately.
+     *
+     * <p>New workloads wait until the members have reported any copies that already run there and
+     * can be adopted. A workload that is skipped as invalid keeps its placement, but can still be
+     * preempted or evicted by a drain.
      */
     private boolean scheduleBatch(
             Term leaderTerm, PolicyMatcher matcher, Instant now, List<SchedulingEffect> effects) {
@@ -271,7 +276,8 @@ public final class SchedulingLoop {
         for (ResourceKey key : keys) {
             if (skipped.contains(key) && !awaitingPlugins.contains(key)) {
                 if (workloads.readManifestIfUnknown(key)) {
-                    // A workload of higher priority may already wait for this capacity.
+                    // The skipped workload's priority is now known, so a waiting workload may be
+                    // able to preempt it.
                     workQueue.addAll(cache.unplaced());
                     workQueue.addAll(inFlight.keys());
                 }

@@ -23,9 +23,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Matches queued placement keys to their templates and policies, and determines which placements to
- * schedule, stop or delete. Also drives the policy statuses and the warnings about unselected
- * objects. Not thread-safe.
+ * Matches queued placement keys to their templates (the manifests that users applied) and policies,
+ * and determines which placements to schedule, stop or delete. An invalid workload is skipped and
+ * keeps its placement. Also drives the policy statuses and the warnings about unselected objects.
+ * Not thread-safe.
  */
 final class WorkloadSelector {
     private final ClusterCache cache;

@@ -14,10 +14,11 @@ import java.util.TreeSet;
 /**
  * The capacity that each cluster offers to the rebalancer, and the cost of using it.
  *
- * <p>A replica costs the capacity score that it loses, which is proportional to the cluster's
+ * <p>Costs are in the scheduler's score points. Its capacity score falls from 100 on an empty
+ * cluster to 0 on a full one, so each replica loses points in proportion to the cluster's
  * utilization {@code u}. Summed over all replicas, in any order, that is {@code slope * u * u / 2}.
- * The slope is 100 points, times the policies' mean capacity weight, times the number of average
- * pods that fill the cluster. Immutable.
+ * The slope is 100 points, times the mean weight that the policies give this score, times the
+ * number of average pods that fill the cluster. Immutable.
  */
 public final class ClusterSupply {
     private static final double MAX_SCORE = 100;

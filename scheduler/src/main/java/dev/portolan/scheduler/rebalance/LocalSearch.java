@@ -23,7 +23,10 @@ final class LocalSearch {
 
     private static final double FINAL_TEMPERATURE = 0.0005;
 
-    /** One in this many random moves takes a single replica instead of a whole share. */
+    /**
+     * One in this many random moves takes a single replica instead of a whole share, which is all
+     * of a workload's replicas in one cluster.
+     */
     private static final int SINGLE_REPLICA_ODDS = 5;
 
     private final ReplicaLayout layout;

@@ -22,7 +22,9 @@ import java.util.stream.IntStream;
 
 /**
  * One workload as the rebalancer models it: its replicas, and its limit and cost on each cluster,
- * independent of other workloads. Clusters are identified by fleet index. Immutable.
+ * independent of other workloads. A cost is the weighted number of points by which the scheduler's
+ * scores for a cluster fall short of 100. Clusters are identified by their index in name order.
+ * Immutable.
  */
 public final class WorkloadDemand {
     private static final double MAX_SCORE = 100;
@@ -112,7 +114,9 @@ public final class WorkloadDemand {
                         status.nodeShapes().stream()
                                 .filter(shape -> status.poolOf(shape).taints().isEmpty())
                                 .toList())) {
-            // The search knows only a cluster's total, so it cannot free particular nodes.
+            // The pod's eligible nodes differ from the cluster's untainted ones. The search knows
+            // only a cluster's total and cannot free particular nodes, so count only the pods that
+            // fit now.
             return Math.min(
                     context.fit().maxPods(cluster), context.request().workload().replicas());
         }
@@ -169,7 +173,10 @@ public final class WorkloadDemand {
         return costs[cluster];
     }
 
-    /** Returns the cost of moving one replica, which equals the stability score that it loses. */
+    /**
+     * Returns the cost of moving one replica: the stability score, which the scheduler awards for
+     * staying in place.
+     */
     public double moveCost() {
         return moveCost;
     }

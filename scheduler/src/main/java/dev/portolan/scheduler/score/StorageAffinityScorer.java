@@ -10,8 +10,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Prefers clusters with a fresh copy of the workload's volumes. The primary scores 100. A replica
- * scores 100 · 2^(−lag ÷ RPO), halved while it is unverified. A cluster without a copy scores 0.
+ * Prefers clusters with a fresh copy of the workload's replicated volumes. The primary (writable)
+ * copy scores 100. Another copy scores 100 · 2^(−lag ÷ RPO), where RPO is the recovery point
+ * objective, and half of that until its latest snapshot is verified. A cluster without a copy
+ * scores 0.
  */
 public final class StorageAffinityScorer implements ClusterScorer {
     private static final double DEFAULT_WEIGHT = 2;

@@ -12,6 +12,12 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
+/**
+ * Tests that the strategies for dividing replicas among clusters assign all that fit, respect
+ * capacity, and avoid needless moves. A {@code DivisionSlot} is one cluster: its capacity in
+ * replicas, its current replicas and its weight. Slots are listed best-ranked first, and a result
+ * gives the replicas of each.
+ */
 final class DivisionStrategyTest {
     private static final List<DivisionStrategy> STRATEGIES =
             List.of(

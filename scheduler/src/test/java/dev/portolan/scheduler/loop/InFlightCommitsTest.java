@@ -33,8 +33,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tests how the scheduling loop accounts for capacity while commits are in flight. Effects are
- * applied by hand to control their order.
+ * Tests how the scheduling loop accounts for capacity while commits are in flight: decided, but not
+ * yet seen on the watch. A commit can still be refused, so new reservations count at once and
+ * released ones count until it succeeds. Effects are applied by hand to control their order.
  */
 final class InFlightCommitsTest {
     private final SchedulingLoop loop = new SchedulingLoop(new FirstFitDecider());
@@ -97,6 +98,7 @@ final class InFlightCommitsTest {
         }
     }
 
+    /** A second failure waits the initial 50 ms again, which shows that the first was forgotten. */
     @Test
     void aDeletedWorkloadLeavesNoBackoffBehind() {
         Instant now = MemberClusterFixture.TRANSITION_TIME;
@@ -111,6 +113,7 @@ final class InFlightCommitsTest {
         assertThat(loop.step(List.of(failure), later).wakeAt()).contains(later.plusMillis(50));
     }
 
+    /** A namespace may have 256 decisions under way, including the ones that wait for a plugin. */
     @Test
     void unansweredPluginCallsCountAgainstTheNamespacesBudget() {
         var shop = new Namespace("shop");

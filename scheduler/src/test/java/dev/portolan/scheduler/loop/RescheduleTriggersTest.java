@@ -17,7 +17,11 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/** Tests the limits of a policy's {@code spec.decideAgain}, with the real placement algorithm. */
+/**
+ * Tests a policy's {@code spec.decideAgain}, which can opt out of rescheduling when a cluster joins
+ * or changes. The opt-out must not suppress a scale-up, a deletion or a drain. Uses the real
+ * placement algorithm.
+ */
 final class RescheduleTriggersTest {
     private final SchedulingLoopHarness harness =
             new SchedulingLoopHarness(Scheduler.standard())

@@ -137,6 +137,10 @@ class RetainedVolumesTest {
                 .isEqualTo(Map.of("pages", Set.of(FRA)));
     }
 
+    /**
+     * A member reports {@code *} if it has too many claims to list, so it may hold any workload's
+     * data.
+     */
     @Test
     void truncatedClaimListAffectsOnlyWorkloadsThatAreNotRunning() {
         harness.apply(memberWithClaims("lon", "*", "*"));

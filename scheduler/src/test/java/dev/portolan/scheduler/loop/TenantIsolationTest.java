@@ -37,6 +37,9 @@ import java.util.stream.Stream;
 /**
  * Tests that one tenant's invalid, oversized or numerous objects cannot break or starve scheduling
  * for others, even if they bypassed admission.
+ *
+ * <p>The loop sets such a workload aside: it skips the workload, keeps its last placement and
+ * reports {@code SetAside}. That state must not protect the workload from drains or preemption.
  */
 final class TenantIsolationTest {
     private static final Document POLICY =
@@ -214,6 +217,7 @@ final class TenantIsolationTest {
         assertThat(decider.requests).isEmpty();
     }
 
+    /** A namespace gets no more decisions in a batch once their estimated cost reaches 256. */
     @ParameterizedTest
     @CsvSource({"1, 256", "100, 3", "1000000, 1"})
     void backlogDoesNotStarveOtherNamespaces(long cost, int expectedFromBacklog) {
@@ -248,6 +252,10 @@ final class TenantIsolationTest {
         assertThat(new EvictionDeadlines(cache).nextDeadline(harness.now())).isPresent();
     }
 
+    /**
+     * Colliding values replace each other, so that a tenant cannot slow lookups with a long hash
+     * chain.
+     */
     @Test
     void theInternerKeepsOneOfTheValuesWithEqualHashCodes() {
         var interner = new ModelInterner();
@@ -276,6 +284,10 @@ final class TenantIsolationTest {
         assertThat(queue.isEmpty()).isTrue();
     }
 
+    /**
+     * Makes the loop skip web, by selecting its pods with more Services than the limit of 512
+     * dependencies.
+     */
     private void setAsideByServices() {
         harness.apply(
                 IntStream.range(0, 513)

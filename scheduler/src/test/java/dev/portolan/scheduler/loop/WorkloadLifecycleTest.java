@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tests how the scheduling loop handles Services, DaemonSets, Jobs, and workloads adopted from
- * member clusters.
+ * Tests how the scheduling loop handles Services, DaemonSets, Jobs, expiring capacity reservations
+ * and adoption. Adoption takes over the workloads that a previous control cluster left running,
+ * without moving their pods. A member reports them in {@code status.adoptable}.
  */
 class WorkloadLifecycleTest {
     private final FirstFitDecider decider = new FirstFitDecider();

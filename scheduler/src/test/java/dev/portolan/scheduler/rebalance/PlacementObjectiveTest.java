@@ -26,6 +26,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
+/**
+ * Tests the function that the rebalancer minimizes: first unplaced replicas, then violations of the
+ * policy, then cost in lost score points.
+ */
 class PlacementObjectiveTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -51,6 +55,11 @@ class PlacementObjectiveTest {
         assertThat(value.violations()).isEqualTo(violations);
     }
 
+    /**
+     * Returns rows of a name, a policy, the replicas on clusters a to d, and the expected
+     * violations. Each replica, cluster or region by which a rule is missed counts as one
+     * violation.
+     */
     static Stream<Arguments> countsRuleViolations() {
         return Stream.of(
                 Arguments.of("packed in one", packed(), "4 0 0 0", 0),

@@ -29,6 +29,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
+/**
+ * Tests that the rebalancer proposes only moves that fit and gain more than they cost. Gain and
+ * cost are in score points; by default, moving a replica costs 50. Moves run in batches called
+ * waves, and a budget limits the replicas per wave and the number of waves.
+ */
 class RebalancerTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final long STEPS = 20_000;

@@ -207,6 +207,10 @@ final class VolumeController implements SimulatedController {
         }
     }
 
+    /**
+     * Returns true if a VolumeGroup lists the claim, which means that Portolan replicates its data
+     * to or from another member.
+     */
     private static boolean isProtected(
             Namespace namespace, String claim, ControllerSnapshot snapshot) {
         return snapshot.listInNamespace(ResourceType.VOLUME_GROUPS, namespace).stream()

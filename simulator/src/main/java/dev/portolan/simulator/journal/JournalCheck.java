@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of validating a simulated pod's journal, used to detect lost or unfenced writes.
+ * The result of validating a simulated pod's journal, used to detect lost or unfenced writes. The
+ * pod appends numbered lines to a replicated volume. Each line records its epoch, the fencing token
+ * that increases when write access moves to another cluster.
  *
  * @param lines the intact lines, in file order
  * @param problems the violations, each with its line number; empty for a valid journal

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  * the CRC-32C of the preceding text.
  *
  * @param sequence the line number, from 1
- * @param epoch the epoch in which the write gate permitted the write
+ * @param epoch the fencing token under which the cluster was allowed to write the volume
  * @param cluster the member cluster that ran the pod
  * @param time the writer's clock, formatted as ISO 8601
  */

@@ -15,10 +15,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Appends lines to a claim's {@code journal.log} through the write gate.
+ * Simulates a database pod by appending lines to a claim's {@code journal.log}. Each write passes
+ * the write gate, which denies it unless this cluster may write the volume.
  *
  * <p>Like a database, the writer first recovers: it truncates a torn tail and continues after the
- * last complete line. It recovers again after a denied write, because another primary may have
+ * last complete line. It recovers again after a denied write, because another cluster may have
  * written meanwhile. Only {@link #close} may be called from another thread.
  */
 public final class PodJournalWriter implements AutoCloseable {

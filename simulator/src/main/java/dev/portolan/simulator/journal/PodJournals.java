@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs the journal writers of a simulated member's pods. Each has its own virtual thread, because
- * the write gate may block it. Thread-safe.
+ * Runs the journal writers of a simulated member's pods, which imitate databases by appending lines
+ * to their volumes. Each has its own virtual thread, because the write gate, which fences
+ * replicated volumes, blocks writes during a snapshot. Thread-safe.
  */
 public final class PodJournals implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PodJournals.class);

@@ -20,6 +20,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Tests the log that a simulated database pod writes, and the checker with which failover tests
+ * find lost or unfenced writes in it. A gate permits or denies each write. Each line records its
+ * epoch, the fencing token that increases when write access moves to another cluster.
+ */
 class PodJournalTest {
     private static final Instant NOW = Instant.parse("2026-03-01T08:00:00Z");
     private static final WriteGate CLOSED_GATE =

@@ -34,8 +34,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * One HTTP request, from flow-control admission to the last byte of its response. The exchange
- * starts on the event loop, and {@link #serve} runs on a virtual thread.
+ * One HTTP request, from flow-control admission to the last byte of its response. Its permit
+ * charges CPU time and buffers to the user, and delays or rejects work beyond that user's limits.
+ * The exchange starts on the event loop, and {@link #serve} runs on a virtual thread.
  */
 final class ApiExchange {
     private static final Logger LOG = LoggerFactory.getLogger(ApiExchange.class);

@@ -23,7 +23,9 @@ import java.util.Optional;
 
 /**
  * The handler for server-side apply. It creates the object or merges the applied configuration into
- * it, and retries after concurrent writes.
+ * it, and retries after concurrent writes. Attempt 0 may read this node's stale local copy; later
+ * attempts are linearizable. A dry run starts at attempt 1, because it makes no write that would
+ * detect a stale read.
  */
 final class ApplyHandler {
     private final OptimisticStore store;

@@ -109,7 +109,10 @@ final class CreateHandler {
         return pipeline.admit(resourceRequest, object, Optional.empty(), decoded.warnings());
     }
 
-    /** Stores a new object. A dry run only checks its size and that the name is free. */
+    /**
+     * Stores a new object. A dry run only checks its size and that the name is free; it reads as
+     * attempt 1, which makes the read linearizable.
+     */
     StoredObject persist(ResourceRequest resourceRequest, Document content) {
         ObjectLimits.check(content.node());
         ResourceKey key = resourceRequest.key(content.name());

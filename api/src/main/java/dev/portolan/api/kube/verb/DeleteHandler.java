@@ -112,7 +112,8 @@ final class DeleteHandler {
                 && PROTECTED_NAMESPACES.contains(key.name())) {
             throw ApiErrors.forbidden(key, "this namespace may not be deleted");
         }
-        // A stale local copy would fail a precondition that holds.
+        // Attempt 0 reads this node's local copy, which may be stale. Skip it for a dry run, which
+        // makes no write that would detect this, and for preconditions, which could fail wrongly.
         for (int attempt = options.dryRun() || options.hasPreconditions() ? 1 : 0;
                 attempt < OptimisticStore.MAX_ATTEMPTS;
                 attempt++) {

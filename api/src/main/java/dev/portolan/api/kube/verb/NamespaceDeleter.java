@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /**
  * The cascading deletion of a namespace: it deletes the contents, and removes the namespace once it
- * is empty.
+ * is empty. Objects with finalizers are only marked, and keep the namespace terminating. A read for
+ * attempt 0 prefers this node's local copy; reads after a conflict are linearizable.
  */
 final class NamespaceDeleter {
     /** Repeated sweeps catch objects that were created while the namespace was being emptied. */

@@ -19,7 +19,8 @@ import java.util.Optional;
 
 /**
  * The handler for {@code PUT}, and the read-modify-write loop that patches and scaling share with
- * it.
+ * it. Attempt 0 may read this node's stale local copy; later attempts are linearizable. A dry run
+ * starts at attempt 1, because it makes no write that would detect a stale read.
  */
 final class UpdateHandler {
     private final OptimisticStore store;

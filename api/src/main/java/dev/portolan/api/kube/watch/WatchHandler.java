@@ -51,6 +51,7 @@ public final class WatchHandler {
 
     /**
      * Waits until this node has applied a revision, which the client may have seen on another node.
+     * The read is made only for its wait, so its key is arbitrary.
      */
     private Revision awaitRevision(ServedKind kind, Revision revision) {
         if (revision.isAfter(store.revision())) {

@@ -57,6 +57,10 @@ public final class CrdColumnFunctions {
         return status.isEmpty() ? "Unknown" : status;
     }
 
+    /**
+     * Counts a member's nodes, which its status reports as shapes: groups of nodes with the same
+     * total and free capacity.
+     */
     private static String nodeCount(Document member) {
         int nodes = 0;
         for (JsonNode shape : member.at("status", "nodeShapes")) {

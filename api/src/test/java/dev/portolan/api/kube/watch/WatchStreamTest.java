@@ -25,6 +25,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
 
+/**
+ * Tests that a watch ends with 410 Expired after lagging for five minutes, because its backlog
+ * keeps old versions of objects in memory.
+ */
 class WatchStreamTest {
     private final List<Document> events = new ArrayList<>();
     private Instant now = Instant.EPOCH;

@@ -38,13 +38,14 @@ public final class BackupRestorer {
 
     /**
      * Creates the data directory ({@link ControlOptions#dataDir}) of a single-node cluster from a
-     * backup, atomically and durably.
+     * backup, atomically and durably. The revision jumps ahead, so that revisions that clients saw
+     * after the backup are not issued again.
      *
      * @param directory must be missing or empty
      * @param self the node's name and advertised address
      * @param age the age of the backup, which determines how far the revision jumps; see {@link
      *     RestoredState}
-     * @param random the source of the new disk ID
+     * @param random the source of the disk ID, by which peers recognize this data directory
      * @return the initial state of the new cluster
      * @throws BackupException if the directory is not empty or cannot be written
      */

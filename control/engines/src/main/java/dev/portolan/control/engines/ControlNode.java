@@ -55,8 +55,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * One node of the control cluster. Runs the command log and the state machine, and exposes them
- * through the ports of the model. Acknowledged writes survive a crash of all nodes. Thread-safe.
+ * One node of the control cluster. Runs the Raft log and the state machine, and offers the rest of
+ * the daemon the object store, placement commits, volume fencing epochs and leases. Acknowledged
+ * writes survive a crash of all nodes. Thread-safe.
  */
 public final class ControlNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlNode.class);
@@ -356,7 +357,8 @@ public final class ControlNode implements AutoCloseable {
     }
 
     /**
-     * Replicates this node's configured retention limits if they differ from those in the state.
+     * Replicates this node's configured limits on the watch history and on request deduplication,
+     * if they differ from those in the state.
      */
     private void proposeLimits() {
         RetentionLimits limits = options.limits();

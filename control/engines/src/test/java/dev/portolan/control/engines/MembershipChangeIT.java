@@ -38,7 +38,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Tests adding and removing real nodes while the control cluster runs. */
+/**
+ * Tests adding and removing real nodes while the control cluster runs. A node stops with a fatal
+ * error when it is removed, or when it returns with an empty disk and has thus lost its vote and
+ * the entries it acknowledged.
+ */
 class MembershipChangeIT {
     private static final TestPeerAuthority AUTHORITY = new TestPeerAuthority("CN=changing nodes");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

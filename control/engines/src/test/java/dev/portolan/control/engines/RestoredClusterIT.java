@@ -45,6 +45,10 @@ import java.util.stream.Stream;
 /**
  * Tests restoring a control cluster from a backup, and creating a backup from a stopped node's
  * files.
+ *
+ * <p>A restore raises the revision and the term by at least 2^20, so that values seen after the
+ * backup are not issued again. A stopped node's log may end in uncommitted entries, so its backup
+ * records a lower bound for the commit index.
  */
 @Timeout(120)
 class RestoredClusterIT {

@@ -13,7 +13,11 @@ final class ElectionCampaign {
     private final long term;
     private final boolean isPreVote;
 
-    /** The disk ID of each node that granted its vote. */
+    /**
+     * The disk ID of each node that granted its vote. The ID identifies the node's data directory.
+     * A vote with another ID than the membership records does not count, because a node that lost
+     * its disk could vote twice.
+     */
     private final Map<NodeName, Long> grantedVotes = new HashMap<>();
 
     /** The nodes that responded, with a grant or a rejection. */

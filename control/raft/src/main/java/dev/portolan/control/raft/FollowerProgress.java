@@ -38,7 +38,8 @@ final class FollowerProgress {
     boolean needsHeartbeat = true;
 
     /**
-     * The disk ID in the follower's responses. A learner may still restart with a different one.
+     * The disk ID in the follower's responses, which changes if the node loses its data directory.
+     * A voter's ID is fixed in the membership; a learner may still restart with a different one.
      */
     long diskId;
 

@@ -149,6 +149,11 @@ final class LeaderRole {
         }
     }
 
+    /**
+     * Records a follower's response. A disk ID that differs from the membership's means that the
+     * node has lost its log. Its response then does not count, and it is notified of its exclusion
+     * once that membership is committed.
+     */
     void onResponse(NodeName from, RaftMessage.AppendEntriesResponse response, long now) {
         FollowerProgress follower = followers.get(from);
         if (follower == null) {
@@ -335,6 +340,10 @@ final class LeaderRole {
         return follower.member.isVoter() && follower.sentSequence <= readSequence;
     }
 
+    /**
+     * Compares two followers by append latency. A follower that has been silent for two heartbeat
+     * intervals is slower than any that has not.
+     */
     private boolean isFaster(FollowerProgress first, FollowerProgress second, long now) {
         boolean isInactive = now - first.lastContactAt >= 2 * heartbeatIntervalNanos;
         return isInactive == now - second.lastContactAt >= 2 * heartbeatIntervalNanos

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 /**
  * The memberships in the log, by index. A membership takes effect as soon as its entry is appended
  * (dissertation section 4.1), and is rolled back if the entry is truncated.
+ *
+ * <p>A voter is identified by its name and the ID of its data directory (disk ID), so a node that
+ * lost its disk no longer counts as that voter.
  */
 final class MembershipHistory {
     private final TreeMap<Long, RaftMembership> byIndex = new TreeMap<>();

@@ -13,6 +13,9 @@ import java.util.random.RandomGenerator;
 /**
  * The leader election part of {@link Raft}: terms, voting, PreVote, and the transitions between
  * follower, candidate and leader. Not thread-safe.
+ *
+ * <p>Votes carry a disk ID, which changes when a node loses its data directory. A node that was
+ * removed, or whose ID differs from the membership's, is excluded: it stops taking part.
  */
 final class RaftElection {
     private final NodeName self;

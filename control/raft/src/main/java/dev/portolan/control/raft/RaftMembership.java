@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 
 /**
  * A Raft cluster configuration: the voters and learners, sorted by name. It is empty on a joining
- * node until the leader replicates one.
+ * node until the leader replicates one. Each voter is recorded with the ID of its data directory
+ * (disk ID), which exposes a node that has lost its log and vote.
  */
 public record RaftMembership(List<RaftMember> all) {
     public static final RaftMembership NONE = new RaftMembership(List.of());
@@ -108,7 +109,8 @@ public record RaftMembership(List<RaftMember> all) {
 
     /**
      * Returns true if {@code next} is a safe single change: it removes at most one voter and adds
-     * none, so every old quorum overlaps every new one.
+     * none, so every old quorum overlaps every new one. New nodes join as learners, and the leader
+     * promotes them without this check.
      */
     boolean canChangeTo(RaftMembership next) {
         List<RaftMember> nextVoters = next.voters();

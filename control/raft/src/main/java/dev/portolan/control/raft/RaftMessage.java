@@ -5,6 +5,9 @@ import java.util.List;
 /**
  * The messages of the Raft protocol. Requests and responses are separate one-way messages, and any
  * of them may be lost.
+ *
+ * <p>A disk ID identifies the sender's data directory. A node that has lost its log and vote has a
+ * new ID, so its votes and acknowledgements do not count.
  */
 public sealed interface RaftMessage {
     /**

@@ -7,6 +7,11 @@ import dev.portolan.model.control.NodeName;
 
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the vote tally of an election in term 2. A response holds the term, the PreVote flag, the
+ * grant and the voter's disk ID. A vote counts only with the recorded disk ID, because a node that
+ * lost its disk could vote twice. At bootstrap no IDs are recorded yet, so all nodes must agree.
+ */
 class ElectionCampaignTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");

@@ -12,7 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** Tests a single follower with hand-written messages. */
+/**
+ * Tests a single follower, node c, with hand-written messages.
+ *
+ * <p>Two features go beyond standard Raft. The heartbeat responder answers heartbeats outside the
+ * Raft thread, and must respond as Raft would. An {@code Excluded} message silences a node that was
+ * removed, or whose disk ID shows that it lost its data directory.
+ */
 class RaftFollowerTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");

@@ -225,7 +225,10 @@ interface RaftInvariant {
         }
     }
 
-    /** A node sends no messages after it learns of its exclusion. */
+    /**
+     * A node sends no messages after it learns that it is excluded from the cluster, because it was
+     * removed or lost its disk.
+     */
     final class ExcludedNodeSilence implements RaftInvariant {
         @Override
         public Optional<String> check(RaftTraceEvent event) {

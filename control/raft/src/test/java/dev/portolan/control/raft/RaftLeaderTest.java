@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Tests a single leader with hand-written responses. */
+/**
+ * Tests a single leader with hand-written responses. Nodes a, b and c have the disk IDs 1, 2 and 3.
+ * A response with another ID comes from a node that lost its data directory, and must not count.
+ */
 class RaftLeaderTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");

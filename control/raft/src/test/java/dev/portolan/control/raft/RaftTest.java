@@ -13,6 +13,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Scenario tests on small clusters in virtual time, with all Raft invariants checked throughout.
+ *
+ * <p>A node that loses its disk returns with a new disk ID, and is excluded until it is added
+ * again. The first election records these IDs, so it needs the votes of all initial nodes.
  */
 class RaftTest {
     /** The longest time an election takes, plus a margin. */

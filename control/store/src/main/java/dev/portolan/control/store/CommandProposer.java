@@ -124,6 +124,10 @@ public final class CommandProposer {
         }
     }
 
+    /**
+     * Registers a session in the state machine. Until all control nodes support that command, as
+     * the cluster's feature level shows, a random name serves as the session.
+     */
     private Session openSession(long deadlineNanos) {
         String uniqueName = label + "/" + UUID.randomUUID();
         if (!replica.state().level().includes(FeatureLevel.CLIENT_SESSIONS)) {

@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A startup task that reports the highest {@link FeatureLevel} this node supports. The last node to
- * report raises the cluster's level to the lowest one reported, which completes a rolling upgrade.
+ * A startup task that reports the highest {@link FeatureLevel}, or version of the state machine's
+ * behavior, that this node supports. The last node to report raises the cluster's level to the
+ * lowest one reported, which completes a rolling upgrade.
  */
 public final class FeatureLevelReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelReporter.class);

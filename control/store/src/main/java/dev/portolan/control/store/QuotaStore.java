@@ -80,9 +80,10 @@ public final class QuotaStore implements ResourceStore {
     }
 
     /**
-     * Bounds the Placements that a namespace causes. Up to twice the limits, every plan is
-     * committed. Beyond that, plans that add a Placement or dependencies fail with {@code
-     * QUOTA_EXCEEDED}; existing workloads still scale and fail over.
+     * Applies the storage limits to the scheduler, which stores its decisions (plans) as Placements
+     * without passing through this store. Up to twice the byte limits, no plan is refused here.
+     * Beyond that, plans that add a Placement or dependencies fail with {@code QUOTA_EXCEEDED};
+     * existing workloads still scale and fail over.
      */
     public PlanCommitter limiting(PlanCommitter committer) {
         return commit -> {
@@ -108,6 +109,10 @@ public final class QuotaStore implements ResourceStore {
         };
     }
 
+    /**
+     * Counts the objects, such as ConfigMaps, that a Placement propagates with its workload. The
+     * caller uses -1 for a missing Placement, so that a new one always counts as growth.
+     */
     private static int dependencyCount(Document placement) {
         return placement.at("spec", "dependencies").size();
     }

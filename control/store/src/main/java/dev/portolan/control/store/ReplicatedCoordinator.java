@@ -17,7 +17,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The implementation of the coordination ports: placement commits, fencing epochs of volumes, and
+ * The operations of the replicated state machine beyond plain object writes: committing scheduling
+ * decisions, granting one member the right to write a volume group under a new fencing epoch, and
  * leases. Each change is one command in the log, and each read is linearizable.
  */
 public final class ReplicatedCoordinator implements PlanCommitter, EpochStore, LeaseStore {

@@ -27,7 +27,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tests retries and deduplication against a log that drops responses and delays entries. */
+/**
+ * Tests retries and deduplication against a log that drops responses and delays entries. The state
+ * machine remembers results per client session. After a session is evicted, a new request can use a
+ * new session, but a retry must fail as ambiguous, because it may already have been applied.
+ */
 class CommandProposerTest {
     private final LocalState localState = new LocalState(FederationState.empty());
     private final StateMachineReplica replica =
@@ -100,6 +104,10 @@ class CommandProposerTest {
         return new CommandProposer(log, replica, "node", timeout);
     }
 
+    /**
+     * Activates the newest version of the state machine, in which every request needs a registered
+     * session.
+     */
     private void raiseFeatureLevel() {
         CommandProposer proposer = proposer(Duration.ofSeconds(20));
         proposer.propose(new StoreCommand.ReportLevel("node", FeatureLevel.NEWEST));

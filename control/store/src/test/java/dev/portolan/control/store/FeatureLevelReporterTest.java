@@ -31,8 +31,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests rolling upgrades in a cluster of mixed versions. A node fails if it receives a command that
- * its version does not support.
+ * Tests rolling upgrades in a cluster of mixed versions. The feature level is the version of the
+ * state machine's behavior, and may rise only once every node has reported support for it. A node
+ * fails if it receives a command that its version does not support.
  */
 class FeatureLevelReporterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -19,6 +19,12 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Optional;
 
+/**
+ * Tests the storage limits, here 2 objects and 10,000 bytes per namespace, and 100 objects and
+ * 15,000 bytes in total. Writes that free space must always succeed. The scheduler may add
+ * Placements up to twice the byte limit; beyond that it may only change existing ones, so that
+ * running workloads still scale and fail over.
+ */
 final class QuotaStoreTest {
     private final InMemoryStore unlimitedStore = new InMemoryStore();
     private final QuotaStore store =

@@ -21,7 +21,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Tests aggregation and eviction of events against an in-memory store. */
+/**
+ * Tests aggregation and eviction of Kubernetes Events against an in-memory store. Above the limit,
+ * each write deletes at most 512 events, oldest first, from the namespace that has the most.
+ */
 final class StoreEventSinkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -32,9 +32,9 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * An on-disk copy of the latest service catalog, so that a name server can start while the control
- * cluster is unreachable. A background thread replaces the file atomically, at most once per {@link
- * #WRITE_INTERVAL}.
+ * An on-disk copy of the latest service catalog, the snapshot of all exported services. The copy
+ * lets a name server start while the control cluster is unreachable. A background thread replaces
+ * the file atomically, at most once per {@link #WRITE_INTERVAL}.
  *
  * <p>The file consists of a magic string, length-prefixed chunks, the terminator -1 and a CRC-32C.
  * The modification time records when the content was last confirmed to be up to date.

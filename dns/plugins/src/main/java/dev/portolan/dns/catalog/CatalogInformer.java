@@ -26,14 +26,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A list-and-watch cache of the service catalog, like a Kubernetes informer.
+ * A list-and-watch cache of the service catalog, like a Kubernetes informer. The catalog is the
+ * snapshot of all exported services from which DNS queries are answered.
  *
- * <p>Changes are published within {@link #DEBOUNCE}, and so is each step of a member cluster's slow
- * start. When the watch ends, the informer lists again and serves the last catalog in the meantime.
- * An older revision never replaces a newer one.
+ * <p>Changes are published within {@link #DEBOUNCE}. So is each step of a slow start, the timed
+ * ramp that gives a newly serving member cluster a growing fraction of the answers. When the watch
+ * ends, the informer lists again and serves the last catalog in the meantime. An older revision
+ * never replaces a newer one.
  *
  * <p>Three threads are involved: the store's watch thread applies events, one virtual thread
- * publishes, and another checks every second that the state is still up to date.
+ * publishes, and another confirms every second that a Raft quorum is reachable. Without that
+ * confirmation the catalog is stale, but still served.
  */
 public final class CatalogInformer implements CatalogSource, AutoCloseable {
     /** The window in which changes are batched into one new catalog. */

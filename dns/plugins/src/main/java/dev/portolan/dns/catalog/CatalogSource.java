@@ -6,8 +6,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Provides the current service catalog to plugins, which fetch it for every query. Thread-safe.
- * Blocks only at startup, while the cache file is being loaded.
+ * Provides the current service catalog, the snapshot of all exported services, to plugins, which
+ * fetch it for every query. Thread-safe. Blocks only at startup, while the catalog's on-disk copy
+ * is being loaded.
  */
 @FunctionalInterface
 public interface CatalogSource {

@@ -5,8 +5,9 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
 /**
- * The marking of responses from a service catalog that no quorum has confirmed. Such responses get
- * an Extended DNS Error (RFC 8914 §4.4, §4.20) and TTLs of at most 30 seconds (RFC 8767 §4).
+ * Marks responses as stale while this server cannot reach a Raft quorum, because its catalog of
+ * exported services may then be out of date. Such responses get an Extended DNS Error (RFC 8914
+ * §4.4, §4.20) and TTLs of at most 30 seconds (RFC 8767 §4).
  */
 public final class StaleAnswer {
     private static final int STALE_ANSWER = 3;

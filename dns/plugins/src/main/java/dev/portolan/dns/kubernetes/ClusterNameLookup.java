@@ -19,8 +19,9 @@ import java.util.Optional;
  */
 record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
     /**
-     * The number of targets after which further ports are left out, because tenants control both
-     * factors of addresses times ports. A DNS message holds far fewer SRV records.
+     * The number of targets after which each further endpoint contributes only its first port.
+     * Targets grow with addresses times ports, and a tenant controls both. A DNS message holds far
+     * fewer SRV records.
      */
     static final int MAX_SRV_TARGETS = 16_384;
 
@@ -47,7 +48,12 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
         return settings.exposes(namespace) && index.hasNamespace(namespace);
     }
 
-    /** See {@link ClusterZoneResponder#isEmptyNonTerminal}. */
+    /**
+     * Returns true if names exist below {@code _PROTOCOL.SERVICE.NAMESPACE.svc} or, in a cluster
+     * set, below {@code CLUSTER.SERVICE.NAMESPACE.svc}.
+     *
+     * @param labels the four labels of such a name, leftmost first
+     */
     boolean isEmptyNonTerminal(List<String> labels, boolean clusterSet) {
         String first = labels.getFirst();
         if (!labels.getLast().equals("svc") || !hasNamespace(labels.get(2))) {
@@ -137,6 +143,10 @@ record ClusterNameLookup(ClusterDnsSettings settings, ClusterIndex index) {
         return hasPort ? new NameLookupResult.Targets(targets) : NameLookupResult.NXDOMAIN;
     }
 
+    /**
+     * Returns the ready endpoints that match the name. If the name selects a topology zone that has
+     * none, {@code prefer} falls back to the other zones and {@code pin} yields NODATA.
+     */
     NameLookupResult findEndpoints(
             ClusterQueryName queryName, ServiceName name, boolean clusterSet) {
         List<Target> inZone = new ArrayList<>();

@@ -17,7 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the entries of a DNSEndpoint, whose targets are in zone file syntax (RFC 1035 §5). Pure.
+ * Converts the entries of a DNSEndpoint, the ExternalDNS resource for static records, to resource
+ * records. Targets are in zone file syntax (RFC 1035 §5). Has no side effects.
  */
 public final class DnsEndpointParser {
     /** The default of ExternalDNS. */
@@ -39,7 +40,8 @@ public final class DnsEndpointParser {
      * @throws IllegalArgumentException with a message for the author, if the entry is invalid
      */
     public static List<ResourceRecord> parse(DnsEndpoint.Endpoint endpoint) {
-        // Ownership compares names and types as text, so each may have only one spelling.
+        // The check that assigns each name to one namespace compares names and types as text, so
+        // each may have only one spelling.
         DomainName owner = DomainName.parse(endpoint.dnsName());
         if (!owner.lowerCase().equals(endpoint.dnsName() + ".")) {
             throw new IllegalArgumentException(

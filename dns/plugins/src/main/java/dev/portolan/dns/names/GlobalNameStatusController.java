@@ -30,8 +30,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Writes the condition {@code Accepted} of GlobalNames and DNSEndpoints while this node leads. Name
- * servers never read the condition, so a late or forged status changes no answer.
+ * Writes the condition {@code Accepted} of GlobalNames and DNSEndpoints while this node leads.
+ * Tenants claim DNS names with both kinds: a GlobalName for an exported service, a DNSEndpoint for
+ * static records. The condition is false if an entry is refused, for example because it is
+ * malformed or another namespace owns the name.
+ *
+ * <p>Name servers never read the condition, so a late or forged status changes no answer.
  */
 public final class GlobalNameStatusController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GlobalNameStatusController.class);

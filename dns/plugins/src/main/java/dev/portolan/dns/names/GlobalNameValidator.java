@@ -18,7 +18,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks GlobalNames and DNSEndpoints against this node's copy of the store. Thread-safe. */
+/**
+ * Checks GlobalNames and DNSEndpoints, with which tenants claim DNS names, against this node's copy
+ * of the store. An entry is refused if, for example, its zone is not delegated to its namespace,
+ * its name is already taken, or its records are malformed. Thread-safe.
+ */
 public final class GlobalNameValidator {
     private final ResourceStore store;
 
@@ -65,7 +69,10 @@ public final class GlobalNameValidator {
         return new Snapshot(builder.build(), objects);
     }
 
-    /** Parses the records of an object that is known to be within the limits. */
+    /**
+     * Returns the syntax errors in a DNSEndpoint's records, or nothing for other kinds. The object
+     * must already have passed the size limits.
+     */
     static List<NameRefusal> syntaxErrors(ResourceKey key, Document content) {
         if (!key.type().equals(ResourceType.DNS_ENDPOINTS)) {
             return List.of();

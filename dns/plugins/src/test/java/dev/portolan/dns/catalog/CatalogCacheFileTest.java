@@ -29,6 +29,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
+/**
+ * Tests the on-disk catalog of exported services, from which a name server starts while the control
+ * cluster is unreachable. The file's age is the time since its content was last confirmed to be up
+ * to date, so a confirmation must not refresh a file that holds an older catalog.
+ */
 class CatalogCacheFileTest {
     private static final Namespace SHOP = new Namespace("shop");
     private static final int SERVICES = 500;

@@ -30,6 +30,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
+/**
+ * Tests that the DNS server's catalog of exported services follows the store, and survives expired
+ * watches and malformed objects.
+ */
 @Timeout(60)
 class CatalogInformerIT {
     private static final ServiceName CART = ServiceName.of("boutique", "cart");
@@ -130,6 +134,10 @@ class CatalogInformerIT {
         assertThat(catalog().find(CART).orElseThrow().exporters()).hasSize(1);
     }
 
+    /**
+     * Slow start gradually increases the traffic of a member cluster that has just become ready.
+     * The ramp depends on time, so the informer must rebuild the catalog without a watch event.
+     */
     @Test
     void slowStartAdvancesWithoutStoreChanges() {
         Instant now = Instant.now();

@@ -17,6 +17,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
+/**
+ * Tests that watch events keep the {@code kubernetes} plugin's index correct. The index stays empty
+ * until the initial sync, because clients would cache wrong answers from a partial one.
+ */
 class ClusterIndexUpdaterTest {
     private static final ServiceName WEB = ServiceName.of("shop", "web");
 
@@ -77,6 +81,10 @@ class ClusterIndexUpdaterTest {
                 .containsExactly("d", "c", "b", "a");
     }
 
+    /**
+     * The JDK hashes an IPv6 address by adding its four words, so it gives all these addresses the
+     * same hash. A tenant could use such collisions to slow the index down.
+     */
     @Test
     void craftedIpv6AddressesDoNotCollide() {
         IntStream hashes =

@@ -46,6 +46,10 @@ class ClusterTenantIsolationTest {
         assertThat(answers(LONG + "." + LONG + ".svc.set.local", RecordType.SRV)).isEmpty();
     }
 
+    /**
+     * An SRV name prefixes the port name with an underscore, which takes this one past the label
+     * limit of 63 bytes.
+     */
     @Test
     void portNameWithoutRoomForTheUnderscoreIsOmitted() {
         addService(LONG, "db", "fra", "{addresses:['10.1.0.8']}", "{port:80,name:'" + LONG + "'}");
@@ -68,6 +72,10 @@ class ClusterTenantIsolationTest {
         assertThat(answers(name, RecordType.SRV).size()).isBetween(4_000, 20_000);
     }
 
+    /**
+     * An ExternalName may need an upstream lookup, so its queries leave the listener's I/O thread.
+     * One such Service must not put the queries for other Services on that slower path.
+     */
     @Test
     void onlyQueriesForAnExternalNameMayBlock() {
         var updater = new ClusterIndexUpdater(() -> Instant.EPOCH);

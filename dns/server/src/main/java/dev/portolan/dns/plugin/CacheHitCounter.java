@@ -1,10 +1,13 @@
 package dev.portolan.dns.plugin;
 
-/** A plugin whose metrics must include the queries that the listener's response cache answers. */
+/**
+ * A plugin whose metrics must include the queries that the UDP listener answers from its response
+ * cache. Such queries bypass the plugin chain, so the plugin cannot count them itself.
+ */
 public interface CacheHitCounter {
     /**
-     * Updates the metrics as {@link Plugin#serve} would have, after a cache hit on a
-     * client-specific response. Must be fast.
+     * Updates the metrics as {@link Plugin#serve} would have. Called only for cache hits on a
+     * client-specific response: one that depends on the client's address. Must be fast.
      */
     void countCacheHit(Request request);
 }

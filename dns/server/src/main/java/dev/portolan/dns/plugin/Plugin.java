@@ -15,8 +15,9 @@ public interface Plugin {
 
     /**
      * Returns a non-negative number that increases after every change that can affect this plugin's
-     * responses. While it is unchanged, the listener's response cache may answer without calling
-     * {@link #serve}. {@link #observe} then receives the query name as it was first sent.
+     * responses. While it is unchanged, the UDP listener may resend a cached response without
+     * calling {@link #serve}. {@link #observe} then receives the query that filled the cache, with
+     * the new client's address.
      *
      * <p>Returns {@link #UNCACHEABLE} if responses depend on the client, time or randomness, or if
      * the plugin must see every query. A plugin returns that value always or never. Must be fast.

@@ -30,8 +30,8 @@ public final class QueryMetadata {
     }
 
     /**
-     * Records that the response depends on an internal lookup, which another server block may
-     * answer.
+     * Records that the response depends on an internal lookup, such as for a CNAME target. Another
+     * server block may answer that lookup, so the UDP listener does not cache the response.
      */
     public void markSubquery() {
         hasSubquery = true;

@@ -290,7 +290,8 @@ public final class ServerContext {
     }
 
     /**
-     * Records that the Corefile serves federation records and so needs a current service catalog.
+     * Records that a plugin answers from the service catalog, the local copy of all exported
+     * services. The server must then watch the control cluster to keep it current.
      */
     public void markFederated() {
         federated = true;

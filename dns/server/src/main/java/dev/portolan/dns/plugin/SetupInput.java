@@ -52,8 +52,8 @@ public record SetupInput(
     }
 
     /**
-     * Returns the rules for this block: those of the RFCs with {@code strict}, otherwise those of
-     * CoreDNS.
+     * Returns the behavior to follow where CoreDNS and the RFCs disagree: that of the RFCs if the
+     * block has the {@code strict} directive, otherwise that of CoreDNS.
      */
     public AnswerRules rules() {
         return context.shared(AnswerRules.class).get().orElse(AnswerRules.COREDNS);

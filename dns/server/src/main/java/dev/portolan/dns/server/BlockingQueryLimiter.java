@@ -7,9 +7,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A limit on the concurrent blocking queries of a listener. One client address gets at most seven
- * eighths of the permits: a single busy forwarder loses little, and a flood leaves capacity for
- * other clients. Thread-safe.
+ * A limit on a listener's concurrent queries that wait for I/O, such as for an upstream server. One
+ * client address gets at most seven eighths of the permits. A busy resolver that is the only client
+ * loses little, and a flood leaves capacity for other clients. Thread-safe.
  */
 final class BlockingQueryLimiter {
     private final int capacity;

@@ -9,9 +9,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the exchanges of a {@link PageListener}, each from the moment that it is accepted.
- * Interrupting an exchange closes its connection. A new exchange displaces the oldest one, so
- * stalled clients cannot make a liveness probe fail. Thread-safe.
+ * Runs the HTTP exchanges of a {@link PageListener}, which serves health, readiness and metrics.
+ * Each gets a virtual thread as soon as its connection is accepted, and interrupting the thread
+ * closes the connection. At the limit, a new exchange evicts the oldest one, so stalled clients
+ * cannot make a liveness probe fail. Thread-safe.
  */
 final class HttpExchangeExecutor implements Executor, AutoCloseable {
     private final int maxExchanges;

@@ -33,10 +33,16 @@ import java.util.function.Supplier;
 final class HttpQueryResponder {
     private static final Logger log = LoggerFactory.getLogger(HttpQueryResponder.class);
 
-    /** The largest query, as over UDP. Every open stream may buffer one. */
+    /**
+     * The maximum query size, the same as over UDP. It bounds memory, because every open HTTP
+     * stream may buffer a query.
+     */
     static final int MAX_QUERY_BYTES = 4096;
 
-    /** The most bytes of replies that a connection may leave unread. */
+    /**
+     * The limit on the response bytes that are queued for one connection because its client does
+     * not read them.
+     */
     private static final int MAX_UNSENT_BYTES = 1 << 20;
 
     private final Map<HttpConnection, Integer> unsentBytes = new ConcurrentHashMap<>();
@@ -85,9 +91,10 @@ final class HttpQueryResponder {
     }
 
     /**
-     * Writes a reply, unless the connection has too many unread ones. Runs on its event loop.
+     * Writes a reply, unless the connection has too many unread ones. Must run on the connection's
+     * event loop.
      *
-     * @param write ends the response; completes when the bytes have left or never will
+     * @param write sends the response; its future completes when the write succeeds or fails
      * @return false if nothing was written
      */
     boolean trySend(
@@ -107,7 +114,8 @@ final class HttpQueryResponder {
     private Future<Result> answerAsync(
             QueryResponder.RoutedQuery routed, int requestBytes, long receivedNanos) {
         Context context = Objects.requireNonNull(Vertx.currentContext(), "not on an event loop");
-        // The limit on streams is not enough: a client can reset a stream while its query waits.
+        // The HTTP/2 stream limit does not bound blocking queries: a client can reset a stream and
+        // open another while the query still waits.
         if (!responder.tryBeginWait(routed.connectionInfo().client())) {
             return Future.succeededFuture(
                     answer(routed.refused(QueryResponder.OVERLOADED), requestBytes, receivedNanos));

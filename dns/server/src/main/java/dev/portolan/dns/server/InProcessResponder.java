@@ -9,9 +9,9 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A responder that answers query packets like a listener, but without sockets and without applying
- * {@link UdpSettings}. Calls may block. After the listener closes, its last configuration stays in
- * use. Thread-safe.
+ * A responder that answers query packets like a listener, but without sockets, and without the
+ * cookies and rate limit of {@link UdpSettings}. Calls may block. After the listener closes, its
+ * last configuration stays in use. Thread-safe.
  */
 public final class InProcessResponder {
     private final QueryResponder responder;

@@ -14,7 +14,8 @@ final class ListenerThread extends Thread {
     /**
      * Checks that the current thread may block. Call this before a blocking operation.
      *
-     * @throws WouldBlockSignal on a listener thread or a Vert.x event loop
+     * @throws WouldBlockSignal on a listener thread or a Vert.x event loop; the listener catches it
+     *     and runs the query again on a virtual thread
      */
     static void checkBlockingAllowed() {
         if (Thread.currentThread() instanceof ListenerThread || Context.isOnEventLoopThread()) {

@@ -26,8 +26,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An HTTP/1.1 listener that answers one request per connection (RFC 9112). The JDK's server cannot
- * displace silent connections, and Vert.x would slow the start of a plain DNS server. Thread-safe.
+ * A minimal HTTP/1.1 server for the health, readiness and metrics pages, with one request per
+ * connection (RFC 9112). The JDK's server cannot evict connections that send nothing, and Vert.x
+ * would slow the start of a plain DNS server. Thread-safe.
  */
 final class PageListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PageListener.class);
@@ -42,7 +43,9 @@ final class PageListener implements AutoCloseable {
     private final Thread acceptor;
 
     /**
-     * @param connections runs each connection, and closes it by an interrupt
+     * Binds the address and starts to accept connections.
+     *
+     * @param connections runs each connection, and may interrupt its thread to close it
      */
     PageListener(InetSocketAddress address, Executor connections) throws IOException {
         if (address.isUnresolved()) {

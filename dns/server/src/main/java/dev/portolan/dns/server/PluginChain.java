@@ -76,7 +76,8 @@ final class PluginChain {
 
     /**
      * Returns the sum of all {@link Plugin#cacheVersion}s, or {@link Plugin#UNCACHEABLE} if
-     * responses must not be cached.
+     * responses must not be cached. A plugin's version increases whenever its answers may change,
+     * so a cached response is valid while the sum stays the same.
      */
     long cacheVersion() {
         if (!isCacheable || !options.enabled().getAsBoolean()) {
@@ -90,8 +91,9 @@ final class PluginChain {
     }
 
     /**
-     * Returns the sum of all {@link Plugin#clientCacheVersion}s, or {@link Plugin#UNCACHEABLE} if
-     * client-specific responses must not be cached.
+     * Returns the sum of all {@link Plugin#clientCacheVersion}s, which plays the same role for
+     * responses that depend on the client's address. Returns {@link Plugin#UNCACHEABLE} if those
+     * must not be cached.
      */
     long clientCacheVersion() {
         if (!isCacheablePerClient || !options.enabled().getAsBoolean()) {

@@ -90,7 +90,10 @@ final class QueryResponder {
             return new RoutedQuery(query, connectionInfo, router, route, refusal, extended);
         }
 
-        /** Returns a copy with the guard's rejection and cookie applied. */
+        /**
+         * Returns a copy that reflects the DNS cookie and rate limit checks: any rejection replaces
+         * the route, and any server cookie is added to the reply.
+         */
         RoutedQuery withVerdict(UdpGuard.Verdict verdict) {
             RoutedQuery allowed = verdict.rejection().map(this::refused).orElse(this);
             return verdict.cookie().map(allowed::with).orElse(allowed);
@@ -244,7 +247,8 @@ final class QueryResponder {
             throws IOException {
         ZoneRouter.Route route = routed.route().orElseThrow();
         Reply reply = serve(route);
-        // A refusal takes no permit, so unauthorized clients cannot exhaust them.
+        // Only a reply with zone data takes a transfer permit. A refusal or a lone SOA takes none,
+        // so unauthorized clients cannot exhaust the permits.
         boolean isZone = reply.answers().size() > 1;
         boolean hasPermit = isZone && transfers.tryAcquire();
         if (isZone && !hasPermit) {

@@ -21,10 +21,11 @@ import java.util.Arrays;
 /**
  * A cache of encoded UDP responses, keyed by the query bytes without the message ID. A hit skips
  * decoding, the plugin chain and encoding. Unlike the {@code cache} plugin, it ignores TTLs: an
- * entry is valid until a {@link Plugin#cacheVersion} of its server block changes.
+ * entry is valid until a plugin of its server block signals a change by raising its {@link
+ * Plugin#cacheVersion}.
  *
- * <p>A query evicts another entry only on its second miss. Not thread-safe; each UDP listener has
- * its own.
+ * <p>A query evicts another entry only on its second miss, so that one-off names do not displace
+ * popular ones. Not thread-safe; each UDP listener has its own.
  */
 final class ResponseCache {
     private static final int SLOTS = 1 << 16;
@@ -66,7 +67,11 @@ final class ResponseCache {
     private @Nullable ZoneRouter router;
     private int hash;
 
-    /** A cached response and the conditions under which it is valid. */
+    /**
+     * A cached response and the conditions under which it is valid. A response that depends on the
+     * client's address has a scope: the clients that would get the same one. A null scope means all
+     * clients.
+     */
     static final class Entry {
         private final byte[] bytes;
         private final int responseLength;
@@ -217,9 +222,11 @@ final class ResponseCache {
     }
 
     /**
-     * Caches the response to the packet last passed to {@link #find}, if it is cacheable.
+     * Caches the response to the packet last passed to {@link #find}, if it is cacheable. Nothing
+     * is cached on a listener with views, because the same query may reach different server blocks.
      *
-     * @param before the chain's versions from before it served the query
+     * @param before the chain's versions from before it served the query; if they have changed, the
+     *     response may already be stale
      */
     void put(
             QueryResponder.RoutedQuery routed,

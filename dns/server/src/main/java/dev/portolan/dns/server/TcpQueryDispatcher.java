@@ -175,7 +175,10 @@ final class TcpQueryDispatcher {
         }
     }
 
-    /** Borrows the encoder only after the wait, since each one holds 64 KiB. */
+    /**
+     * Runs the plugin chain and returns the length-prefixed response. An encoder holds 64 KiB, so
+     * it is borrowed only after the chain has finished blocking.
+     */
     private ByteBuffer serveBlocking(
             QueryResponder.RoutedQuery routed, int length, long receivedNanos) {
         Reply reply = shared.responder().serve(routed);

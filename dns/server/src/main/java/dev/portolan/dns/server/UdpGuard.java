@@ -131,6 +131,10 @@ final class UdpGuard {
         return rateLimiter.isEmpty() || rateLimiter.get().tryAcquire(client, receivedNanos);
     }
 
+    /**
+     * Alternates between truncating and dropping, like BIND's {@code slip 2}. The truncated
+     * response makes a genuine client retry over TCP.
+     */
     private Reply rateLimitedReply() {
         if ((limitedCount.getAndIncrement() & 1) == 0) {
             truncated.increment();

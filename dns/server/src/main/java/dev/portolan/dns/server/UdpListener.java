@@ -230,7 +230,8 @@ final class UdpListener implements AutoCloseable {
         InetAddress localAddress = socket.localAddress(index);
         Thread.startVirtualThread(() -> {
             try {
-                // The encoder holds 64 KiB, so it is borrowed only after the wait.
+                // An encoder holds 64 KiB, so it is borrowed only after the plugins have finished
+                // blocking.
                 Reply reply = responder.serve(routed);
                 ReplyEncoder encoder = encoders.acquire();
                 try {

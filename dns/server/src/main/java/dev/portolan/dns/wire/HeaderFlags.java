@@ -13,8 +13,8 @@ public final class HeaderFlags {
     private static final int ECHOED = RECURSION_DESIRED | CHECKING_DISABLED;
 
     /**
-     * The shift to the upper half of a reply's flags, which marks the flags that must not be copied
-     * from the query.
+     * The shift to the upper 16 bits of a reply's flags, which are never sent. A bit there records
+     * that a plugin cleared RD or CD, so that the flag is not copied back from the query.
      */
     private static final int SUPPRESS_SHIFT = 16;
 

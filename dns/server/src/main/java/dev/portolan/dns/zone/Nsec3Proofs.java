@@ -22,8 +22,8 @@ final class Nsec3Proofs implements DenialProofs {
     private static final int SHA1 = 1;
 
     /**
-     * Every denial hashes several names on an I/O thread. RFC 5155 §10.3 allows 150 for any key
-     * size.
+     * The limit on hash iterations, because every negative response hashes several names on an I/O
+     * thread. RFC 5155 §10.3 allows 150 for any key size.
      */
     private static final int MAX_ITERATIONS = 150;
 

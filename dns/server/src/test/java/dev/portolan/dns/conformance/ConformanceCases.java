@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Selects DNS conformance cases from {@link ConformanceData}, and reports how many ran. */
+/**
+ * Selects DNS conformance cases from {@link ConformanceData}, and reports how many ran. A case is a
+ * JSON object that was recorded from CoreDNS or extracted from one of its table-driven Go tests.
+ */
 public final class ConformanceCases {
 
     private ConformanceCases() {}

@@ -39,6 +39,7 @@ public record ExpectedAnswer(
         JsonNode extra,
         boolean anyTtl,
         boolean anyWeight) {
+    /** The value that stands for any TTL in CoreDNS's tests. */
     private static final String ANY_TTL = "303";
 
     public static ExpectedAnswer of(JsonNode testCase) {
@@ -105,6 +106,9 @@ public record ExpectedAnswer(
                 Name.fromString(words[0], Name.root), type, DClass.IN, ttl, data, Name.root);
     }
 
+    /**
+     * Formats a record for comparison. With {@code anyWeight}, omits the SRV priority and weight.
+     */
     private String normalize(Record record, boolean ignoresTtl) {
         String data =
                 record instanceof SOARecord soa

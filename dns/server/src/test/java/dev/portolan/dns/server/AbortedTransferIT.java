@@ -34,7 +34,10 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Tests a large zone transfer whose connection closes before the first message is ready. */
+/**
+ * Checks that the server abandons a large zone transfer if the connection closes before the first
+ * message is ready, instead of encoding the whole zone.
+ */
 @Timeout(60)
 class AbortedTransferIT {
     private static final DomainName ZONE = DomainName.parse("large.");

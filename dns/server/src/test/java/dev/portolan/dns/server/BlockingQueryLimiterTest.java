@@ -7,6 +7,10 @@ import org.junit.jupiter.api.Test;
 import java.net.InetAddress;
 import java.util.stream.IntStream;
 
+/**
+ * Checks that one client cannot take all permits for queries that wait for I/O, so that its flood
+ * does not lock out other clients.
+ */
 class BlockingQueryLimiterTest {
     private final BlockingQueryLimiter limiter = new BlockingQueryLimiter(16);
 

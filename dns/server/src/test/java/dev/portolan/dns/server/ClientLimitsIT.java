@@ -100,7 +100,8 @@ class ClientLimitsIT {
         String head = "GET " + path("a.") + " HTTP/1.1\r\nHost: x\r\n";
         try (HttpListener listener = https(largeResponder);
                 Socket client = send(listener.address(), (head + "\r\n").repeat(count))) {
-            // Without backpressure, the replies after the first MiB would be short refusals.
+            // Without backpressure, the responses after the first MiB would be short HTTP 429
+            // errors, and this read would fail.
             client.getInputStream().skipNBytes(count * 60_000L);
         }
     }
@@ -133,7 +134,9 @@ class ClientLimitsIT {
                                 .await());
             }
             assertThat(codes).startsWith(200).endsWith(429);
-            vertx.close().await(); // Before the listener, which would wait for the open streams.
+            vertx.close()
+                    .await(); // Close the client first, or the listener would wait for its open
+            // streams.
         } finally {
             vertx.close().await();
         }

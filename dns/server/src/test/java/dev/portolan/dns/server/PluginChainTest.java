@@ -22,7 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Checks that a plugin chain never blocks an I/O thread. */
+/**
+ * Checks that a plugin chain never blocks an I/O thread. It throws {@code WouldBlockSignal}
+ * instead, so that the listener can run the query again on a virtual thread.
+ */
 class PluginChainTest {
     private static final Request CACHED = request("known.example.");
     private static final Request UNCACHED = request("unknown.example.");
@@ -89,7 +92,10 @@ class PluginChainTest {
         assertThat(chain.serve(UNCACHED).source()).isEqualTo("forwarding");
     }
 
-    /** An earlier plugin may count the exceptions of later ones. */
+    /**
+     * A plugin may catch the exceptions of later plugins to count failures. The signal must pass
+     * through it uncounted.
+     */
     @Test
     void wouldBlockSignalIsNotCountedAsFailure() {
         var failures = new AtomicInteger();

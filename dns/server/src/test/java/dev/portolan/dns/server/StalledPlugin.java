@@ -30,7 +30,10 @@ final class StalledPlugin implements Plugin {
         return new QueryResponder(new ZoneRouter("dns://:0", blocks));
     }
 
-    /** Returns the number of queries beyond the ones that were awaited. */
+    /**
+     * Returns the number of queries that have reached the plugin, minus those consumed by {@code
+     * awaitQueries}.
+     */
     int unawaitedQueries() {
         return arrived.availablePermits();
     }

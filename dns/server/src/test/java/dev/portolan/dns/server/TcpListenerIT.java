@@ -30,7 +30,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Tests DNS over TCP against RFC 7766. */
+/**
+ * Tests DNS over TCP against RFC 7766. Queries under {@code slow.} block in a plugin until the test
+ * releases them; queries under {@code quick.} are answered at once.
+ */
 @Timeout(60)
 class TcpListenerIT {
     private final StalledPlugin slow = new StalledPlugin();

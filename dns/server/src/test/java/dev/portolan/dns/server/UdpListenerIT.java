@@ -18,6 +18,11 @@ import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.Optional;
 
+/**
+ * Tests the UDP listener with blocking queries, which must not delay other queries and are limited
+ * in number. Queries under {@code slow.} block in a plugin until the test releases them; queries
+ * under {@code quick.} are answered at once.
+ */
 @Timeout(60)
 class UdpListenerIT {
     private final StalledPlugin slow = new StalledPlugin();

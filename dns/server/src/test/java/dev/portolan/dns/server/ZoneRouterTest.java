@@ -19,6 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
+/**
+ * Tests routing with views, the request filters of CoreDNS server blocks. The first block whose
+ * view matches gets the query; if none matches, the search continues in the parent zones.
+ */
 class ZoneRouterTest {
     private static final DomainName ORG = DomainName.parse("org.");
     private static final DomainName EXAMPLE = DomainName.parse("example.org.");

@@ -106,6 +106,7 @@ class ZoneChangeTest {
         return new HashSet<>(zone.axfrRecords());
     }
 
+    /** Abbreviates an SOA record to {@code =SERIAL}, and any other record to its RDATA. */
     private static String text(ResourceRecord record) {
         return record.type() == RecordType.SOA
                 ? "=" + Zone.Timers.of(record).serial()

@@ -34,7 +34,10 @@ public final class AdoptableWorkloads {
     private final Map<ClusterName, Map<String, Integer>> replicasByMember = new TreeMap<>();
     private final Set<ClusterName> awaitedMembers = new HashSet<>();
 
-    /** Returns true if a MemberCluster's change ends the wait for it, or reveals more workloads. */
+    /**
+     * Returns true if a MemberCluster's change ends the wait for its list of adoptable workloads,
+     * or makes that list longer.
+     */
     public static boolean affectsDecisions(WatchEvent event) {
         Document after = event.object().content();
         Document before = event.previous().map(StoredObject::content).orElseGet(Document::empty);
@@ -71,8 +74,8 @@ public final class AdoptableWorkloads {
     }
 
     /**
-     * Returns the placement that a decision starts from, or empty if no member has an adoptable
-     * copy.
+     * Returns a synthetic placement that presents the copies in the members as running replicas, or
+     * empty if no member has one. The scheduler then treats the workload as already placed.
      */
     Optional<Placement> startingPoint(Workload workload, Optional<StoredObject> stored) {
         List<ClusterReplicas> copies = copiesOf(workload);

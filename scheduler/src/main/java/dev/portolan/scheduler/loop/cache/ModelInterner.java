@@ -102,7 +102,7 @@ public final class ModelInterner {
 
     /** Returns an equal instance from the table, or adds and returns the given one. */
     @SuppressWarnings("unchecked")
-    public // Equal records, strings and lists have the same type.
+    public // The cast is safe: equal records, strings and lists have the same type.
     <T> T intern(T value) {
         if (valuesByHash.size() >= MAX_ENTRIES) {
             valuesByHash.clear();

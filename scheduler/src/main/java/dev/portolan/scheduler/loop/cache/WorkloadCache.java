@@ -168,8 +168,9 @@ public final class WorkloadCache {
     }
 
     /**
-     * Keeps the priority of a set-aside workload known, so that it can be preempted. Returns true
-     * if it has just become known.
+     * Caches a reduced form of a placed workload that the loop skips as invalid or oversized (set
+     * aside). Preemption needs its priority to choose it as a victim. Returns true if the workload
+     * was added.
      */
     public boolean readManifestIfUnknown(ResourceKey placement) {
         if (parsed.containsKey(placement) || cache.placement(placement).isEmpty()) {
@@ -185,8 +186,9 @@ public final class WorkloadCache {
     }
 
     /**
-     * Reads a template without its gang and the other objects of its namespace. Returns empty only
-     * for a manifest that admission refuses.
+     * Reads a template without its gang and the other objects of its namespace, either of which can
+     * push a valid manifest over a limit. Returns empty if there is no template, or if admission
+     * would refuse it.
      */
     public Optional<Workload> readManifest(ResourceKey placement) {
         var reader =

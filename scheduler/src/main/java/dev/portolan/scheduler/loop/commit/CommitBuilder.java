@@ -140,8 +140,9 @@ public final class CommitBuilder {
 
     /**
      * Returns the commit that evicts a set-aside workload from drained members, if there are any.
-     * The replicas get no replacement until the workload is corrected. Tolerations and pinned or
-     * protected volumes keep them in place.
+     * The scheduler skips such a workload as invalid or oversized, so it would otherwise block the
+     * drain. The replicas get no replacement until the workload is corrected. They stay if the
+     * policy tolerates the drain, or if their volumes tie them to the cluster or are replicated.
      */
     public Optional<SchedulingEffect.Commit> evictFromDrained(
             ResourceKey key, Term term, Instant now) {
@@ -297,7 +298,8 @@ public final class CommitBuilder {
     }
 
     /**
-     * An object without pods has no replicas to miss, so a skipped cluster needs its own warning.
+     * Returns the event that reports a plan. An object without pods never has unplaced replicas, so
+     * a cluster that does not serve its kind needs a separate warning.
      */
     private static SchedulingEffect.RecordEvent eventFor(StoredObject template, Plan plan) {
         if (plan.unplaced() > 0

@@ -234,8 +234,9 @@ public final class PlacementRenderer {
     }
 
     /**
-     * Sets an assignment that did not come from the scheduler. Removing {@code basedOn} makes the
-     * loop's next decision rewrite the placement with its own explanation.
+     * Sets an assignment that did not come from the scheduler. Removing {@code basedOn}, the store
+     * revision that a decision read, makes the loop's next decision rewrite the placement with its
+     * own explanation.
      */
     private static void overrideClusters(ObjectNode root, List<ClusterReplicas> clusters) {
         ObjectNode spec = root.withObject("/spec");
@@ -269,6 +270,10 @@ public final class PlacementRenderer {
                 existing.map(current -> retainedVolumes(current, plan)).orElse(List.of()));
     }
 
+    /**
+     * Returns the record of volumes that outlive their replicas, so that the replicas can later
+     * resume in the same clusters. Empty if the workload is not tied to its volumes.
+     */
     private static List<ClusterReplicas> retainedVolumes(Placement current, Plan plan) {
         return plan.workload().isPinnedToVolumes(plan.policy())
                 ? current.volumesRetainedAfter(plan.clusters())

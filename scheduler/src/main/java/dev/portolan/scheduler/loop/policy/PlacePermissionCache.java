@@ -15,7 +15,8 @@ import java.util.Set;
 
 /**
  * Caches the RBAC result that limits a policy: the member clusters on which its author has the
- * {@code place} verb, for each namespace. Not thread-safe.
+ * {@code place} verb, for each namespace. The author is the user with whose permissions the policy
+ * acts. Not thread-safe.
  */
 public final class PlacePermissionCache {
     /**
@@ -58,6 +59,11 @@ public final class PlacePermissionCache {
         }
     }
 
+    /**
+     * Returns the clusters to which a policy may send an object. A policy without a recorded author
+     * is unrestricted, unless it is namespaced and the object has a privileged kind or is in a
+     * system namespace.
+     */
     public PlacePermission permissionFor(PlacementPolicy policy, WorkloadRef object) {
         Namespace namespace =
                 object.kind().equals("Namespace")

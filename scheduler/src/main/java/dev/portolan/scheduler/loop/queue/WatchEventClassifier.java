@@ -29,7 +29,7 @@ public final class WatchEventClassifier {
     /** The placements to reschedule after an event. */
     public enum Scope {
         NOTHING,
-        /** The placement of the changed template. */
+        /** The placement of the changed object, such as a Deployment. */
         OBJECT,
         /** The placements of the changed object and of the workloads that depend on it. */
         DEPENDENTS,
@@ -80,7 +80,8 @@ public final class WatchEventClassifier {
             return differs(event, "spec") ? Scope.UNPLACED : Scope.NOTHING;
         }
         if (type.equals(ResourceType.PLACEMENTS)) {
-            // A reservation counts against every node pool until its pods are seen running.
+            // A status change can free capacity for unplaced replicas, because a reservation counts
+            // against every node pool until its pods are seen running.
             return (differs(event, "spec") || refusalsDiffer(event))
                     ? Scope.PLACEMENT
                     : (differs(event, "status", "nominated")
@@ -153,6 +154,7 @@ public final class WatchEventClassifier {
                 && differs(event, "spec");
     }
 
+    /** Returns true if the members' reports of pods that they refuse to create have changed. */
     private static boolean refusalsDiffer(WatchEvent event) {
         return event.previous()
                 .filter(before -> !refusals(before).equals(refusals(event.object())))

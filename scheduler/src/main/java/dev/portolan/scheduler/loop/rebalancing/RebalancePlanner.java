@@ -26,9 +26,11 @@ import java.util.function.Supplier;
 
 /**
  * Builds the input of the rebalancing algorithm from a snapshot of the store, and returns the
- * proposed moves. Only movable workloads are offered. This excludes gangs, workloads with affinity
- * relations, pinned volumes or a pending nomination, and those whose policy sets {@code
- * avoidDisruption}.
+ * proposed moves.
+ *
+ * <p>Only movable workloads are offered. A workload stays if it is invalid, belongs to a gang, has
+ * affinity relations, is tied to its volumes, waits for capacity that preemption is freeing (a
+ * nomination), or has a policy with {@code avoidDisruption}.
  */
 public final class RebalancePlanner implements RebalancePreview {
     private final MoveProposer proposer;

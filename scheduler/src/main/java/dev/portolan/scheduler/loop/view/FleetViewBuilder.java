@@ -257,7 +257,9 @@ final class FleetViewBuilder {
     }
 
     /**
-     * Updates the totals with a placement's reserved, observed and nominated resources.
+     * Updates the totals with a placement's resources. On each cluster it holds the larger of its
+     * reservation and its observed usage, and the part of the reservation that is not in use yet is
+     * pending. Capacity that preemption is freeing for it (nominated) is held and pending too.
      *
      * @param sign 1 to add them, -1 to subtract them
      */
@@ -295,7 +297,10 @@ final class FleetViewBuilder {
         return terminating;
     }
 
-    /** Returns the stored reservations that the next decision neither keeps nor sees in use. */
+    /**
+     * Returns the reservations that an in-flight decision gives up, by cluster. The part that pods
+     * still use is left out, because it already counts as observed usage.
+     */
     private static Map<ClusterName, ResourceVector> releasing(Placement stored, Placement next) {
         Map<ClusterName, ResourceVector> counted = terminatingUsage(next);
         next.spec()

@@ -65,8 +65,9 @@ record PlacementRequestFactory(
     }
 
     /**
-     * Returns the placement to start from. Adoptable copies count only if the policy may use their
-     * clusters; otherwise adoption would keep replicas on a forbidden cluster.
+     * Returns the placement to start from. Copies that a previous control cluster left running are
+     * adopted only if the policy may use their clusters; otherwise adoption would keep replicas on
+     * a forbidden cluster.
      */
     private Optional<Placement> startingPoint(Workload workload, PlacePermission permission) {
         return cache.startingPoint(workload)
@@ -115,8 +116,8 @@ record PlacementRequestFactory(
     }
 
     /**
-     * Duplicates objects without pods to all eligible clusters, and restricts a writer of protected
-     * volumes to one cluster.
+     * Duplicates objects without pods to all eligible clusters. Restricts a workload with protected
+     * (replicated) volumes to one cluster, because only one may write them.
      */
     private static PlacementPolicy effectivePolicy(
             PlacementPolicy policy, Workload workload, ProtectedVolumeLocator volumes) {
@@ -129,7 +130,9 @@ record PlacementRequestFactory(
     }
 
     /**
-     * Pins the workload to its volumes until an agent confirms a primary, which it then follows.
+     * Limits a workload with replicated volumes to one cluster. Until the application's status
+     * names a primary (writable) copy, the workload stays with its claims. After that, volume
+     * affinity is off so that it can follow a failover.
      */
     private static PlacementPolicy adjustForProtection(
             PlacementPolicy policy, ProtectedApplication application) {

@@ -21,8 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds the clusters that hold a workload's PersistentVolumeClaims. The durable record is {@code
- * MemberCluster.status.volumeClaims}. Placements cover the time until a claim is bound. Pure.
+ * Finds the clusters that hold a workload's PersistentVolumeClaims, so that the scheduler keeps it
+ * with its data. Members report bound claims in {@code MemberCluster.status.volumeClaims}. A claim
+ * that no member reports yet is assumed to be where the workloads that mount it are placed. Pure.
  *
  * @param current the workload's own placement
  */
@@ -33,6 +34,12 @@ public record VolumeClaimLocator(
         VolumeClaimIndex claimIndex) {
     private static final Pattern ORDINAL = Pattern.compile("0|[1-9][0-9]{0,8}");
 
+    /**
+     * Returns the clusters of each claim that all replicas share, the StatefulSet replicas with
+     * claims in each cluster, and the clusters that may hold unknown data. The latter report the
+     * placeholder {@code UNLISTED} because they have too many claims to list. They do not matter to
+     * a workload that is already placed with all its claims.
+     */
     public ClaimLocations locate() {
         if (!workload.hasPersistentData()) {
             return ClaimLocations.NONE;
@@ -54,6 +61,8 @@ public record VolumeClaimLocator(
 
     /**
      * Returns the clusters in which the workload finds a claim's data, or empty for a new claim.
+     * The workload's own clusters include the ones where its replicas have stopped but left volumes
+     * behind.
      */
     private Optional<Set<ClusterName>> clustersHolding(ResourceKey claim) {
         Set<ClusterName> bound = membersReporting(claim.name());
@@ -100,12 +109,17 @@ public record VolumeClaimLocator(
         return replicas;
     }
 
+    /**
+     * Returns true if the workload already mounted the claim at its last decision, which recorded
+     * it as a dependency.
+     */
     private boolean wasMounted(ResourceKey claim) {
         return current.stream()
                 .flatMap(placement -> placement.spec().dependencies().stream())
                 .anyMatch(dependency -> dependency.key(claim.namespace()).equals(claim));
     }
 
+    /** Returns the clusters to which the current placement assigns at least one replica. */
     private List<ClusterName> assignedClusters() {
         return current.stream()
                 .flatMap(placement -> placement.spec().clusters().stream())

@@ -175,6 +175,10 @@ public final class DecisionReplayer implements PlacementExplainer {
         return selected;
     }
 
+    /**
+     * Orders decisions by the store revision that they read ({@code basedOn}), then by their
+     * sequence number within that revision ({@code turn}).
+     */
     private static boolean wasDecidedBefore(Placement.Spec spec, Placement.Spec other) {
         return spec.basedOn().equals(other.basedOn())
                 ? spec.turn() < other.turn()

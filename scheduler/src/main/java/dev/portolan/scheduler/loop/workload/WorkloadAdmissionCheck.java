@@ -20,9 +20,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks a workload before it is stored. The placement loop neither moves a workload that it has
- * set aside nor updates its reservation, so a tenant could use that state to escape a quota. Reads
- * this node's state. Thread-safe.
+ * Rejects oversized workloads before they are stored, and growth that the scheduler would not
+ * account for.
+ *
+ * <p>The scheduling loop skips a workload that is invalid or exceeds a limit, and leaves its
+ * Placement and reserved capacity unchanged. If such a workload could gain replicas or larger
+ * requests, a tenant could escape a quota. Reads this node's state. Thread-safe.
  */
 public final class WorkloadAdmissionCheck {
     private static final WorkloadReader MANIFEST_ONLY =
@@ -62,7 +65,8 @@ public final class WorkloadAdmissionCheck {
                                 + condition.message());
             }
         }
-        // Listing the namespace is expensive, so it happens only for workloads that grow.
+        // Other objects in the namespace can push the workload over the limits on dependencies and
+        // gang size. Listing them is expensive, so it happens only for workloads that grow.
         read(
                         new WorkloadReader(
                                 namespace -> list(ResourceType.SERVICES, namespace),

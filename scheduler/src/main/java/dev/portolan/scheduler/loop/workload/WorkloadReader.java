@@ -48,7 +48,10 @@ public record WorkloadReader(
         return PodTemplate.existsIn(object);
     }
 
-    /** Returns true for a Service of the workload, and for the default ServiceAccount. */
+    /**
+     * Returns true if a workload may depend on an object that its pod spec does not name: a Service
+     * that selects or governs its pods, or the default ServiceAccount.
+     */
     public static boolean mayUseImplicitly(Document workload, StoredObject object) {
         ResourceKey key = object.key();
         if (key.type().equals(ResourceType.SERVICES)) {
@@ -125,6 +128,10 @@ public record WorkloadReader(
         return Priority.builtIn(className);
     }
 
+    /**
+     * Returns the number of pods to schedule, 1 by default. A DaemonSet has no replica count, so it
+     * reads a field that does not exist and gets the default.
+     */
     private static int replicas(Document object) {
         JsonNode count =
                 switch (object.kind()) {

@@ -10,6 +10,10 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
+/**
+ * Tests how a victim's replicas split into units, the smallest groups that preemption can evict. A
+ * Job cannot be scaled down, and an eviction must not delete a StatefulSet's data.
+ */
 class PreemptionUnitsTest {
     @Test
     void aJobIsPreemptedWholeOrNotAtAll() {
@@ -41,6 +45,11 @@ class PreemptionUnitsTest {
                 });
     }
 
+    /**
+     * Returns the sizes of at most three units, for four replicas in one cluster.
+     *
+     * @param budget the number of replicas that may be evicted in total
+     */
     private static List<Integer> sizes(Document template, int budget) {
         var shares = List.of(new ClusterReplicas(new ClusterName("fra"), 4));
         return PreemptionUnits.of(template, shares, budget, 3).stream()

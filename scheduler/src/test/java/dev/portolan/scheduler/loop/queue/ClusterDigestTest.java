@@ -8,6 +8,11 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Optional;
 
+/**
+ * Tests the comparison of member summaries (digests) that decides whether placed workloads are
+ * rescheduled. A cluster that only gets fuller triggers nothing, because running replicas need no
+ * free capacity.
+ */
 class ClusterDigestTest {
     private static final ClusterDigest EMPTY = digest(cluster(8_000));
     private static final ClusterDigest FULL = digest(cluster(100));

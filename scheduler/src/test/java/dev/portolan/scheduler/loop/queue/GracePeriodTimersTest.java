@@ -9,6 +9,10 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 
+/**
+ * Tests the timers that briefly delay a scheduling decision. {@code shouldWait} starts a timer if
+ * there is none, and removes one that has expired.
+ */
 class GracePeriodTimersTest {
     private static final ResourceKey KEY = ResourceKey.of(ResourceType.PLACEMENTS, "web");
 

@@ -10,6 +10,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Optional;
 
+/**
+ * Tests the discovery of the objects that a manifest references. They must be propagated to the
+ * same member clusters as the manifest.
+ */
 class ObjectReferencesTest {
     @ParameterizedTest
     @CsvSource(

@@ -24,6 +24,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
+/**
+ * Tests that admission rejects oversized workloads, and growth that would escape quotas. The
+ * scheduler skips a workload that is invalid or exceeds a limit, and no longer updates the capacity
+ * reserved in its Placement. Such a workload must therefore not get more replicas or larger
+ * requests than that Placement records.
+ *
+ * <p>{@code deployment} takes a name, a replica count and a CPU request.
+ */
 final class WorkloadAdmissionCheckTest {
     private static final Document WEB = deployment("web", 3, "1");
     private final InMemoryStore store = new InMemoryStore();
@@ -41,6 +49,7 @@ final class WorkloadAdmissionCheckTest {
         admission.check(oversized, Optional.of(oversized));
     }
 
+    /** The invalid CPU request of -1 makes the scheduler skip the workload. */
     @Test
     void skippedWorkloadCannotGrow() {
         storePlacementAfter(deployment("web", 3, "-1"));
@@ -50,6 +59,10 @@ final class WorkloadAdmissionCheckTest {
         admission.check(deployment("web", 3, "500m"), Optional.of(WEB));
     }
 
+    /**
+     * The scheduler would skip a workload beyond the gang size limit, so its growth would go
+     * unaccounted. Counting a gang is expensive, so admission does it only for workloads that grow.
+     */
     @Test
     void aWorkloadCannotGrowIntoAFullGang() {
         storePlacementAfter(WEB);
@@ -85,6 +98,10 @@ final class WorkloadAdmissionCheckTest {
         assertRefused(deployment("web", 3, "2"), "dependencies");
     }
 
+    /**
+     * Stores the Placement that results from scheduling web and then the update. Admission reads
+     * its reserved size, and whether it is marked as skipped.
+     */
     private void storePlacementAfter(Document update) {
         SchedulingLoopHarness harness =
                 new SchedulingLoopHarness(new FirstFitDecider())

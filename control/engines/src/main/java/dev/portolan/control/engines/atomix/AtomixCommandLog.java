@@ -35,8 +35,12 @@ import java.util.stream.Collectors;
 
 /**
  * The command log on Atomix Raft 3.1.12. Routes proposals and read-index requests to the current
- * leader. {@link AtomixServer} runs the guarded Atomix server, and {@link AtomixLeaderTracker}
- * tracks whether this node leads.
+ * leader.
+ *
+ * <p>{@link AtomixServer} runs the Atomix server with guards, which are wrappers that add the
+ * fsyncs and durable votes that Atomix omits. {@link AtomixLeaderTracker} tracks whether this node
+ * leads. The durable index, in the file {@code confirmed}, is the last entry synced to disk; a node
+ * whose journal ends before it refuses to start.
  */
 public final class AtomixCommandLog implements DurableLog {
     private static final Logger LOG = LoggerFactory.getLogger(AtomixCommandLog.class);

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Tracks this node's Raft role. Opens a {@link LeaderSession} when the node becomes leader and
- * drops it when the node steps down. Other threads reach the session only through {@link
- * #withSession}.
+ * Tracks this node's Raft role. Atomix accepts commands only within a client session, so this class
+ * opens a {@link LeaderSession} when the node becomes leader and drops it when the node steps down.
+ * Other threads reach the session only through {@link #withSession}.
  */
 final class AtomixLeaderTracker {
     private static final Logger LOG = LoggerFactory.getLogger(AtomixLeaderTracker.class);

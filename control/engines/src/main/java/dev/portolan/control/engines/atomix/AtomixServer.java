@@ -28,9 +28,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The Atomix Raft server with its guards: {@link FsyncGuard}, {@link AtomixVoteFile} and {@link
- * ReadAheadGuard}. Stops the process on errors after which Atomix would continue with corrupt
- * state.
+ * The Atomix Raft server with the guards that work around its defects. {@link FsyncGuard} syncs
+ * entries before they are acknowledged, {@link AtomixVoteFile} prevents a second vote in a term,
+ * and {@link ReadAheadGuard} keeps readers from returning truncated entries. Stops the process on
+ * errors after which Atomix would continue with corrupt state.
  */
 final class AtomixServer {
     private static final Logger LOG = LoggerFactory.getLogger(AtomixServer.class);

@@ -68,7 +68,11 @@ final class FsyncGuard {
         force(term, lastIndex, lastIndex);
     }
 
-    /** Syncs unless {@code index} is already durable. Called on the apply thread. */
+    /**
+     * Syncs unless {@code index} is already durable. The fsync also covers later entries, but only
+     * {@code index} is reported as durable, because those may still be truncated. Called on the
+     * apply thread.
+     */
     void syncBeforeApply(long term, long index) {
         if (!isDurable(term, index)) {
             force(term, Math.max(index, appendedIndex), index);

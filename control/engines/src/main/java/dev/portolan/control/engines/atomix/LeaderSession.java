@@ -113,7 +113,7 @@ final class LeaderSession {
 
     /**
      * Returns true if the session's opening entry is on this node's disk, as every applied entry
-     * must be.
+     * must be. Atomix uses that entry's index as the session ID.
      */
     boolean isDurable() {
         return fsync.isDurable(term, sessionId);

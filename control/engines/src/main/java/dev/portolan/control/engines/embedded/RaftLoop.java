@@ -86,8 +86,9 @@ final class RaftLoop implements AutoCloseable {
     private volatile @Nullable NodeName leader;
 
     /**
-     * Responds to heartbeats on network threads. The Raft thread clears it before sending any
-     * message that contradicts it.
+     * Responds to heartbeats on network threads, so that the leader's ReadIndex rounds do not wait
+     * for this loop. The Raft thread clears it before sending any message that contradicts it, such
+     * as a vote in a later term.
      */
     private volatile @Nullable HeartbeatResponder responder;
 
@@ -306,7 +307,11 @@ final class RaftLoop implements AutoCloseable {
         return true;
     }
 
-    /** Publishes changes of term, leader and membership. */
+    /**
+     * Publishes changes of term, leader and membership. This node announces its own leadership only
+     * once it has committed and applied an entry of its term, so that its state includes all
+     * earlier writes.
+     */
     private void publishState() {
         if (raft.term() != term || !raft.isEstablishedLeader()) {
             leadership.set(Optional.empty());

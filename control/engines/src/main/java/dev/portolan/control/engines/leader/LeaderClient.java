@@ -77,9 +77,11 @@ public final class LeaderClient {
     }
 
     /**
-     * Calls the leader, retrying until the deadline while that is safe.
+     * Calls the leader, retrying until the deadline while that is safe. A read can always be
+     * retried, a proposal only if it was certainly not appended.
      *
-     * @param unknownOutcome the failure reason to report if the last attempt may have taken effect
+     * @param unknownOutcome the failure reason to report if the last attempt may have taken effect:
+     *     {@code UNAVAILABLE} for a read, {@code AMBIGUOUS} for a proposal
      */
     private LogIndex callLeader(
             Function<LeaderEndpoint, CompletableFuture<Long>> request,

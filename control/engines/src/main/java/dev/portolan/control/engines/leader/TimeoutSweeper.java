@@ -9,9 +9,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * A shared thread that times out waiting calls every 20 ms. A timed wait on a virtual thread has
- * another thread set and cancel a timer, which costs about a tenth of a read. The sweeper avoids
- * that cost. Thread-safe.
+ * A shared thread that checks the waiting calls every 20 ms and fails those past their deadline. A
+ * timed wait on a virtual thread makes another thread set and cancel a timer, which costs about a
+ * tenth as much as a read. With the sweeper, callers wait without a timer. Thread-safe.
  */
 final class TimeoutSweeper {
     private static final long SWEEP_INTERVAL_NANOS = 20_000_000;

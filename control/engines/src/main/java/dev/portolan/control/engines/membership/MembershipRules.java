@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 /**
  * The rules that decide whether a membership change or leadership transfer is safe. Pass the
  * leader's {@link RaftStatus}, because only the leader tracks follower progress. A node counts as
- * inactive after an election timeout without contact.
+ * inactive after an election timeout without contact, and as ready if it is active and its log has
+ * nearly caught up.
  */
 public final class MembershipRules {
     /** Five nodes plus one replacement. */

@@ -14,7 +14,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Tests the scan against journal files written by Atomix itself. */
+/**
+ * Tests the startup scan that finds the intact entries of a journal, against files written by
+ * Atomix itself. The scan must report corruption first, because Atomix silently deletes all
+ * segments after a corrupt entry when it opens the journal.
+ */
 class AtomixJournalScanTest {
     private static final int SEGMENT_BYTES = 64 * 1024;
     private static final int ENTRY_BYTES = 1_000;

@@ -12,6 +12,11 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Tests the restricted Kryo class registry (an Atomix {@code Namespace}) for the service
+ * configuration. The registry must write the same bytes as Atomix's own, and read no other class,
+ * because the bytes may come from another node.
+ */
 class AtomixServiceTypeTest {
     private static final Namespace ATOMIX_NAMESPACE =
             Namespace.builder().register(Namespaces.BASIC).register(ServiceConfig.class).build();

@@ -15,6 +15,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
+/**
+ * Tests the reassembly of large commands that were split across several log entries. A leader that
+ * is deposed midway leaves an incomplete sequence, which must be discarded. Assembled commands are
+ * compared as {@code term:hash}.
+ */
 class CommandAssemblerTest {
     private final CommandAssembler assembler = new CommandAssembler();
 

@@ -8,6 +8,11 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Tests the fsyncs that Raft requires and Atomix omits: before a leader commits, before a follower
+ * acknowledges, and before an entry is applied. The guard's methods take the term first, then the
+ * log index.
+ */
 class FsyncGuardTest {
     private final FakeJournal journal = new FakeJournal();
     private final List<Long> durableIndexes = new ArrayList<>();

@@ -6,6 +6,10 @@ import dev.portolan.control.engines.leader.NotLeaderException;
 
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the tally of a heartbeat round that confirms leadership. A counter takes the number of
+ * acknowledgements needed and the number of peers; neither includes the leader.
+ */
 class QuorumCounterTest {
     @Test
     void singleNodeHasQuorumImmediately() {

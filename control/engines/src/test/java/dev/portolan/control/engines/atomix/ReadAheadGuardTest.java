@@ -14,6 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Tests the workaround for an Atomix defect: after a log truncation, a reader still returns the old
+ * entries from its read-ahead buffer. The unguarded test shows that the defect exists.
+ */
 class ReadAheadGuardTest {
     @TempDir private Path directory;
 

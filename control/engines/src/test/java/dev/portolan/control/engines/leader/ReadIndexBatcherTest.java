@@ -8,6 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+/**
+ * Tests the batching of Raft ReadIndex requests into rounds of leadership confirmation. A request
+ * must not join a round in flight, whose index may miss a write that was acknowledged in the
+ * meantime.
+ */
 class ReadIndexBatcherTest {
     private final List<CompletableFuture<Long>> rounds = new ArrayList<>();
     private final ReadIndexBatcher batcher =

@@ -15,6 +15,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests the node list that {@code portolan nodes} shows. Only the leader knows each node's lag and
+ * last contact. In {@code a b:20 c:silent d:joining}, a leads, b is 20 entries behind, c has not
+ * responded for 12 s, and d is a learner that is 500,000 entries behind.
+ */
 class ClusterViewsTest {
     @Test
     void leaderReportsProgressOfEveryNode() {

@@ -16,6 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests the transfer of leadership away from a slow disk, which delays every write. Leader a hands
+ * over if its fsync takes at least 50 ms and an active follower appends entries more than four
+ * times as fast.
+ */
 class SlowDiskPolicyTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");

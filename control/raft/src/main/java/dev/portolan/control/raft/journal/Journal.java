@@ -28,6 +28,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * after {@link #sync}; until then a power loss may discard it and all later entries. A disk error
  * stops the process.
  *
+ * <p>A separate file holds the durable index, the last synced entry. At startup it distinguishes a
+ * harmless torn tail from the loss of acknowledged entries, so it is lowered before every
+ * truncation.
+ *
  * <p>Confined to one thread, except for {@link #saveSnapshot} and {@link #syncCount}.
  */
 public final class Journal implements LogStorage, AutoCloseable {

@@ -29,8 +29,8 @@ final class PendingHandshakes {
     }
 
     /**
-     * Returns false at a limit. Otherwise closes the socket at the deadline, unless it is released
-     * before.
+     * Admits a connection, or returns false if a limit is reached. An admitted socket is closed at
+     * the deadline unless it has been released by then.
      */
     synchronized boolean tryAcquire(Closeable socket, InetAddress source) {
         if (pending.size() >= limit

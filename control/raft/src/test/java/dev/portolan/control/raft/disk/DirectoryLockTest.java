@@ -10,6 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+/**
+ * Tests a second attempt to lock a data directory from the same process. The attempt must not open
+ * the lock file, because on POSIX closing any descriptor of a file releases the process's lock.
+ */
 class DirectoryLockTest {
     @Test
     void secondAttemptFailsWithoutOpeningTheLockFile(@TempDir Path directory) throws IOException {

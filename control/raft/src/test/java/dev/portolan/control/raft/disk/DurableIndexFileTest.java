@@ -12,6 +12,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Tests the file that records the highest log index a node has acknowledged. A journal that ends
+ * before that index has lost entries, so the node must not start. Writes alternate between two
+ * slots, at bytes 0 and 4,096, so a torn write leaves the previous value.
+ */
 class DurableIndexFileTest {
     @TempDir private Path directory;
 

@@ -7,6 +7,10 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
+/**
+ * Tests that a large file is synced after every 2 MiB. A single fsync at the end would stall other
+ * fsyncs on the same disk.
+ */
 class IncrementalSyncWriterTest {
     private static final int CHUNK_BYTES = 512 * 1024;
     private static final int CHUNKS = 9;

@@ -21,6 +21,12 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 
+/**
+ * Tests Raft's write-ahead log on an in-memory disk. Opening must fail if synced entries are lost.
+ * Only the preallocated spare segment and the file {@code committed}, a hint for the commit index,
+ * may be missing. Compaction stops at the previous snapshot, which remains a fallback for the
+ * newest.
+ */
 class JournalTest {
     private static final long DISK_ID = 7;
 

@@ -26,6 +26,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
+/**
+ * Tests that a control node starts only from its own intact data directory. The file {@code
+ * identity} holds the names of cluster and node and a random disk ID, {@code ballot} the Raft term
+ * and vote, and {@code journal/confirmed} the last acknowledged log index.
+ */
 class NodeDirectoryTest {
     private static final NodeName SELF = new NodeName("fra-1");
 

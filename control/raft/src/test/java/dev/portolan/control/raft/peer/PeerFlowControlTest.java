@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the estimate of the bytes that a peer has not read yet, which tells a sender whether a
+ * write could block. A frame counts as its payload plus a 16-byte header, but at least as 1,024
+ * bytes, because small frames occupy more of a socket buffer than their length.
+ */
 final class PeerFlowControlTest {
     private final PeerFlowControl flow = new PeerFlowControl();
 

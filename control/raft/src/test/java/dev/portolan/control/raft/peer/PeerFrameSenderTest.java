@@ -20,7 +20,11 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 
-/** Tests which thread writes a frame, and the order of frames. */
+/**
+ * Tests which thread writes a frame to a peer, and the order of frames. To save a thread handoff,
+ * the caller writes a small frame itself (inline), but only if nothing is queued and the peer has
+ * read nearly everything. All other frames go through the writer thread, so sending never blocks.
+ */
 @Timeout(20)
 final class PeerFrameSenderTest {
     private final PeerFlowControl flow = new PeerFlowControl();

@@ -10,6 +10,10 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Tests the limits on unauthenticated peer connections. One address may hold a quarter of them,
+ * here one of four, so that a single client cannot lock out the other control nodes.
+ */
 final class PendingHandshakesTest {
     @Test
     void limitsEachAddressAndClosesOnlyUnfinishedHandshakesAtTheDeadline() throws IOException {

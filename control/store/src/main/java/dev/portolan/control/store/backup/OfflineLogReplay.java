@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Replays the log of a stopped node and infers a lower bound for its commit index, which one node's
- * files do not record.
+ * Replays the log of a stopped node to build a backup. The log may end in uncommitted entries, so
+ * the replay also infers a lower bound for the commit index.
  *
  * <p>Clients see only committed revisions. A successful write with a revision precondition
  * therefore shows that the log was committed up to the entry that produced that revision. Not

@@ -126,9 +126,10 @@ public final class EncryptingStore implements ResourceStore {
     }
 
     /**
-     * Returns the agreed key. Until there is one, Secrets are written like the existing ones, and a
-     * new cluster starts with its primary key. The read is linearizable, or a lagging node could
-     * write in clear or with a retired key.
+     * Returns the ID of the key that all nodes have agreed to encrypt with, or empty for plaintext.
+     * Until they agree, a Secret uses the same key as the stored ones or, if none is stored, the
+     * primary key of this node's key file. The read is linearizable, because a lagging node could
+     * otherwise write plaintext or use a retired key.
      */
     private Optional<String> activeKey() {
         return delegate.get(EncryptionStatus.KEY, ReadConsistency.LINEARIZABLE)

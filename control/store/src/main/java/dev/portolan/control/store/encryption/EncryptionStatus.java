@@ -14,10 +14,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The cluster's agreement on encryption keys, stored as a ConfigMap. It holds key IDs and no keys.
+ * The control nodes' agreement on the keys that encrypt Secrets at rest, stored as a ConfigMap. It
+ * holds key IDs and no keys.
  *
  * @param active the key that all nodes encrypt with; empty until every node holds one
- * @param inUse the keys of the stored Secrets, with {@link #PLAINTEXT} if some are in clear
+ * @param inUse the keys of the stored Secrets, with {@link #PLAINTEXT} if some are unencrypted
  * @param nodes the keys in each node's key file, by node name
  */
 public record EncryptionStatus(
@@ -66,8 +67,9 @@ public record EncryptionStatus(
     }
 
     /**
-     * Returns the leader's next status: its primary key becomes active once all nodes hold it. A
-     * leader whose file lacks the active key has an outdated file, and switches nothing back.
+     * Returns the status that the leader publishes next. The primary (newest) key in the leader's
+     * key file becomes active once all nodes hold it. If that file lacks the active key, it is
+     * outdated, and the active key stays.
      */
     EncryptionStatus advance(
             SecretKeyset leaderKeys, List<String> clusterNodes, List<String> storedKeys) {

@@ -48,13 +48,16 @@ public final class KeyRotationLoop implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * The key ID of each stored Secret, cached to avoid parsing all envelopes in every step.
-     * Confined to the loop's thread.
+     * The key ID of each stored Secret, cached to avoid parsing all Secrets in every step. Confined
+     * to the loop's thread.
      */
     private Map<Revision, String> keyByRevision = Map.of();
 
     /**
-     * @param rawStore the store that holds the envelopes
+     * Creates the loop without starting it.
+     *
+     * @param rawStore the store below the encryption layer, which holds each Secret in its
+     *     encrypted form (envelope)
      * @param nodes the names of all nodes of the control cluster
      */
     public KeyRotationLoop(

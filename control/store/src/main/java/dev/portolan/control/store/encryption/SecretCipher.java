@@ -99,7 +99,7 @@ public final class SecretCipher {
         }
     }
 
-    /** Returns the ID of the key that encrypts a stored object; empty if it is in clear. */
+    /** Returns the ID of the key that encrypts a stored object; empty if it is plaintext. */
     static Optional<String> keyOf(StoredObject stored) {
         return stored.key().type().equals(ResourceType.SECRETS)
                 ? stored.content().optionalText(ENVELOPE, "key")
@@ -111,7 +111,8 @@ public final class SecretCipher {
      */
     Document encrypt(ResourceKey name, Document secret, Optional<String> keyId) {
         if (keyId.isEmpty()) {
-            // A forged envelope would make every list of Secrets fail.
+            // Drop an envelope field that the client supplied. It would not decrypt, so every list
+            // of Secrets would fail.
             return secret.has(ENVELOPE) ? secret.edit(root -> root.remove(ENVELOPE)) : secret;
         }
         try {
@@ -129,7 +130,7 @@ public final class SecretCipher {
         }
     }
 
-    /** Returns the object in clear. Concurrent readers share one decrypted copy. */
+    /** Returns the object as plaintext. Concurrent readers share one decrypted copy. */
     StoredObject decrypt(StoredObject stored) {
         return keyOf(stored).isEmpty()
                 ? stored
@@ -209,8 +210,8 @@ public final class SecretCipher {
             deflater.setStrategy(Deflater.HUFFMAN_ONLY);
             out.write(json);
         }
-        // Padded so that no envelope is smaller than its Secret, or storage quotas would not bound
-        // the heap.
+        // Storage quotas count the envelope, but the heap also holds the decrypted Secret. Pad so
+        // that, after Base64, the envelope is not the smaller one.
         return Arrays.copyOf(bytes.toByteArray(), Math.max(bytes.size(), json.length / 4 * 3));
     }
 }

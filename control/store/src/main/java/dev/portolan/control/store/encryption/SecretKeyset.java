@@ -109,7 +109,7 @@ public final class SecretKeyset {
         return id(handle.getPrimary());
     }
 
-    /** Returns the text of the key file, with the keys in clear. */
+    /** Returns the text of the key file, which contains the keys unencrypted. */
     public String toJson() {
         try {
             return TinkJsonProtoKeysetFormat.serializeKeyset(

@@ -155,7 +155,10 @@ record CapacityLedger(
                 members);
     }
 
-    /** Returns a cluster's capacity minus the usage charged to all other Placements. */
+    /**
+     * Returns a cluster's capacity minus the usage charged to all other Placements: {@code capacity
+     * - total + ownUsage}.
+     */
     ResourceVector freeFor(ResourceKey placement, ClusterName cluster) {
         ResourceVector ownUsage =
                 placements.get(placement).orElse(PlacementUsage.NONE).chargedOn(cluster);
@@ -189,7 +192,10 @@ record CapacityLedger(
                 quotas.with(key.namespace(), before, updated));
     }
 
-    /** Replaces one Placement's shares in the totals per cluster, and drops totals of zero. */
+    /**
+     * Subtracts one Placement's old amounts from the totals per cluster and adds its new ones.
+     * Drops totals of zero.
+     */
     static PersistentSortedMap<ClusterName, ResourceVector> replaceShares(
             PersistentSortedMap<ClusterName, ResourceVector> totals,
             Map<ClusterName, ResourceVector> before,

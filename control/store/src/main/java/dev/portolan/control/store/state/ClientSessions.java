@@ -142,7 +142,8 @@ record ClientSessions(PersistentSortedMap<String, Session> clients, long tick, l
 
     /**
      * Returns the same sessions with all results evicted, and advances the counter for session
-     * names by {@code skippedIds}.
+     * names by {@code skippedIds}. A restore uses this to avoid names that were issued after the
+     * backup.
      */
     ClientSessions withoutResults(long skippedIds) {
         PersistentSortedMap<String, Session> cleared = PersistentSortedMap.empty();

@@ -9,7 +9,9 @@ import java.util.Optional;
 
 /**
  * Applies {@link StoreCommand.RaiseEpoch} as a compare-and-set on a volume group's fencing epoch,
- * so that each epoch has only one primary. Refuses commands from an older leader term.
+ * so that each epoch has only one primary. A volume group is a set of volumes that fail over
+ * together, and its primary is the member cluster that may write them. The stored grant names the
+ * epoch and its primary. Refuses commands from an older Raft term.
  *
  * <p>Refusal messages are stored in snapshots, so their text must not change.
  */

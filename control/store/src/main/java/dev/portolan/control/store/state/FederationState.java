@@ -159,7 +159,10 @@ public final class FederationState implements StoreState {
         return sessions.contains(client);
     }
 
-    /** Returns the active feature level. */
+    /**
+     * Returns the active feature level: the version of the state machine's behavior, which rises
+     * once all control nodes support it.
+     */
     public FeatureLevel level() {
         return config.level();
     }
@@ -217,7 +220,10 @@ public final class FederationState implements StoreState {
         return history.compactedRevision();
     }
 
-    /** Returns the current epoch and primary of a volume group. */
+    /**
+     * Returns a volume group's grant: its current fencing epoch, and the member cluster that may
+     * write its volumes.
+     */
     public Optional<Grant> grant(GroupName group) {
         return grants.get(group);
     }

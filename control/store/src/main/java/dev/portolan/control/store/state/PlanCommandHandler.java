@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies {@link StoreCommand.CommitPlan} with optimistic concurrency control. Revalidates the
- * scheduler's plan against the current state: the leader term, the revisions it was based on, the
- * capacity of each cluster on which it grows, and the namespace's quotas. A reservation that stays
- * the same or shrinks is never refused for capacity.
+ * Applies {@link StoreCommand.CommitPlan} with optimistic concurrency control. A plan is the
+ * scheduler's proposed Placement, which assigns a workload's replicas to member clusters and
+ * reserves capacity for them. It is revalidated against the current state: the leader term, the
+ * revisions it was based on, the capacity of each cluster on which it grows, and the namespace's
+ * quotas. A reservation that stays the same or shrinks is never refused for capacity.
  *
  * <p>Refusal messages are stored in snapshots, so their text must not change.
  */

@@ -27,9 +27,10 @@ import java.util.stream.Collectors;
  *       EXPIRED}.
  *   <li><b>The term</b> jumps past any leader elected since, so member clusters reject those
  *       leaders. The new log must start at this term.
- *   <li><b>Volume epochs</b> are kept and marked {@link Grant#restored}, and their leases are
- *       deleted. Writing resumes only after the member clusters report the last writer. Raising the
- *       epoch would make a primary discard its writes since its last generation.
+ *   <li><b>Volume grants</b>, which name the member that may write a group of volumes and its
+ *       fencing epoch, are kept and marked {@link Grant#restored}, and their leases are deleted.
+ *       Writing resumes only after the member clusters report the last writer. Raising the epoch
+ *       would make that member discard its writes since its last volume snapshot.
  *   <li><b>Other leases</b> are kept and expire normally.
  *   <li><b>Sessions</b> are kept without results, so their old requests are refused. New sessions
  *       get unused names.

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replicated configuration of the state machine itself: its feature level and retention limits.
- * Immutable.
+ * The replicated configuration of the state machine itself: its feature level, and its limits on
+ * the watch history and request deduplication. The feature level versions the state machine's
+ * behavior, so that all replicas switch at the same log entry after a rolling upgrade. Immutable.
  *
  * @param level the active feature level
  * @param reports the highest level that each node supports, by node name

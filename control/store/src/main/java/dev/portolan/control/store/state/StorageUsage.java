@@ -7,13 +7,16 @@ import dev.portolan.model.resource.StoredObject;
 import java.util.Optional;
 
 /**
- * The objects and bytes in the store and in each namespace. Derived from the objects, never stored.
- * Immutable.
+ * The objects and bytes in the store and in each namespace, against which storage quotas are
+ * checked. Derived from the objects, never stored. Immutable.
  */
 public final class StorageUsage {
     static final StorageUsage EMPTY = new StorageUsage(Amount.ZERO, PersistentSortedMap.empty());
 
-    /** The memory of an object's key and of its entries in the store's and the loops' indexes. */
+    /**
+     * The memory of an object's key and of its entries in the indexes of the store and the control
+     * loops.
+     */
     private static final int BYTES_PER_OBJECT = 512;
 
     /** A number of objects and their memory. May be negative when it represents a difference. */

@@ -50,8 +50,8 @@ public sealed interface StoreCommand {
     record CommitPlan(PlanCommitter.Commit commit) implements StoreCommand {}
 
     /**
-     * Advances a volume group's fencing epoch and assigns its primary; see {@link
-     * dev.portolan.model.volume.EpochStore#raise}.
+     * Advances a volume group's fencing epoch and assigns its primary, the member cluster that may
+     * write the volumes; see {@link dev.portolan.model.volume.EpochStore#raise}.
      */
     record RaiseEpoch(
             GroupName group,
@@ -94,7 +94,10 @@ public sealed interface StoreCommand {
     /** Sets the retention limits on all replicas. */
     record Configure(RetentionLimits limits) implements StoreCommand {}
 
-    /** Records the highest feature level that a node supports. */
+    /**
+     * Records the highest feature level (version of the state machine's behavior) that a node
+     * supports.
+     */
     record ReportLevel(String node, FeatureLevel level) implements StoreCommand {}
 
     /**

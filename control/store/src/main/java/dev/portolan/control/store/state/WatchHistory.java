@@ -15,12 +15,16 @@ import java.util.TreeMap;
  * The recent changes that serve watches and reads at past revisions, bounded by {@link
  * RetentionLimits#historyChanges} and {@link RetentionLimits#historyBytes}. Immutable.
  *
+ * <p>The size is measured in three ways, because old and new replicas must evict identically during
+ * a rolling upgrade. The two later measures apply only once all nodes support them, as the feature
+ * level shows.
+ *
  * @param changes the changes by revision
  * @param compactedRevision the revision after which the history is complete
- * @param bytes the total {@code Document.weight} of the changed objects
- * @param memoryBytes their total {@code Document.memoryBytes}
- * @param retainedBytes like {@code memoryBytes}, but counts the larger of each change's two
- *     versions
+ * @param bytes the estimated size ({@code Document.weight}) of the changed objects; always bounded
+ * @param memoryBytes their size in memory; bounded from level {@code BOUNDED_MEMORY}
+ * @param retainedBytes like {@code memoryBytes}, but counts the larger of each change's old and new
+ *     version; bounded from level {@code PREVIOUS_VERSIONS}
  */
 record WatchHistory(
         SequenceWindow<Change> changes,

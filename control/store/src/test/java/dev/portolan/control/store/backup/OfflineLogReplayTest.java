@@ -20,6 +20,12 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
+/**
+ * Tests the inference of a commit index from a stopped node's log. Clients see only committed
+ * revisions, so a successful write that expects a revision proves that the entry which produced it
+ * was committed. The replay starts from an empty snapshot at index 10, and the changes get the
+ * revisions 1, 2 and so on.
+ */
 class OfflineLogReplayTest {
     private static final Document CONTENT = Document.parse("{}");
 

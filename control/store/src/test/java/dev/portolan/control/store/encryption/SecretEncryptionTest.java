@@ -42,6 +42,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Tests Secret encryption and key rotation. Three nodes with their own key files share one store;
  * node "a" leads.
+ *
+ * <p>The envelope is a Secret's stored, encrypted form. It must hide annotations, into which tools
+ * copy the data, and must not be smaller than the Secret, because storage quotas count its size.
  */
 class SecretEncryptionTest {
     private static final List<String> NODES = List.of("a", "b", "c");

@@ -14,6 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests the memory bounds on the watch history (4 MiB here) and on the results that a session keeps
+ * for deduplication (16 MiB). Each bound starts at a feature level, a version of the state
+ * machine's behavior. Below that level it must not apply, or replicas would diverge during a
+ * rolling upgrade.
+ */
 final class BoundedMemoryTest {
     /**
      * A document whose escaped JSON takes a million bytes, six times the estimate of {@link

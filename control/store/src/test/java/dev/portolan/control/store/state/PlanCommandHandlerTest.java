@@ -23,8 +23,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tests the validation of plans at commit. Cluster {@code fra} has 10 cores, 2 of them used by
- * foreign pods. Each replica requests one core.
+ * Tests that the state machine commits a scheduling decision (plan) only if its inputs are current
+ * and the replicas it adds still fit. Cluster {@code fra} has 10 cores, 2 of them used by pods that
+ * Portolan did not place. The plan {@code fra=8} puts eight replicas there, and each requests one
+ * core.
  */
 class PlanCommandHandlerTest {
     private FederationState state =

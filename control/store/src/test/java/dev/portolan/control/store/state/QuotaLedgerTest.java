@@ -30,8 +30,9 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Tests quota enforcement at commit, on clusters with ample capacity. Each replica requests one
- * core.
+ * Tests that the state machine enforces a namespace's PlacementQuotas when it commits a scheduling
+ * decision (plan). Only plans that add replicas can be refused. The plan {@code fra=3,nyc=2} gives
+ * the replicas per cluster; each requests one core, and the clusters have ample capacity.
  */
 class QuotaLedgerTest {
     private static final List<String> CLUSTERS = List.of("fra", "nyc", "sin");
@@ -279,6 +280,10 @@ class QuotaLedgerTest {
                                         StateFixtures.placementKey(name), Optional.empty()))));
     }
 
+    /**
+     * Activates a version of the state machine's behavior, as happens once all control nodes are
+     * upgraded.
+     */
     private void raiseLevel(FeatureLevel level) {
         apply(new StoreCommand.ReportLevel("node-1", level));
         apply(new StoreCommand.RaiseLevel(level, List.of("node-1")));

@@ -25,6 +25,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
+/**
+ * Tests the state with which a control cluster starts from a backup. Clients may have seen later
+ * revisions, terms and session names, so these counters jump ahead; the revision by 2^20 per
+ * started ten minutes of the backup's age.
+ *
+ * <p>A grant names the member that may write a group of volumes. Its fencing epoch must not jump,
+ * because that member would then discard its recent writes.
+ */
 class RestoredStateTest {
     private static final int STEPS = 200;
     private static final String CLIENT = "node-1/a";

@@ -48,6 +48,9 @@ public final class AnySetup implements PluginSetup {
             return "any";
         }
 
+        /**
+         * Returns a constant, because this plugin never invalidates the listener's response cache.
+         */
         @Override
         public long cacheVersion() {
             return 0;

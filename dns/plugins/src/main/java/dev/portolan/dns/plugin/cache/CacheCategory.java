@@ -19,7 +19,10 @@ enum CacheCategory {
     NEGATIVE,
     /** SERVFAIL or NOTIMP. */
     FAILURE,
-    /** A response that must not be cached, such as a truncated or client-specific one. */
+    /**
+     * A response that must not be cached, such as a truncated one or one that was tailored to a
+     * single client.
+     */
     UNCACHEABLE;
 
     /** The TTL for referrals and for responses without records. */

@@ -75,12 +75,20 @@ final class CachePlugin implements Plugin, CacheHitCounter {
         return "cache";
     }
 
-    /** Returns a constant, because client-specific responses pass through this plugin uncached. */
+    /**
+     * Returns a constant, which lets the listener's own response cache reuse client-specific
+     * responses. This plugin never stores them.
+     */
     @Override
     public long clientCacheVersion() {
         return 0;
     }
 
+    /**
+     * Counts a query that the listener's own response cache answered before the plugin chain ran.
+     * The query counts as a miss here, because this plugin does not store that client-specific
+     * response.
+     */
     @Override
     public void countCacheHit(Request request) {
         if (covers(request.query().name())) {
@@ -141,6 +149,10 @@ final class CachePlugin implements Plugin, CacheHitCounter {
         return name.isWithinAny(settings.zones());
     }
 
+    /**
+     * Counts the hit, and returns true if the entry is popular and its remaining TTL is at most the
+     * configured percentage of the original, rounded up to a second.
+     */
     private boolean shouldPrefetch(
             ResponseCacheEntry entry, long remainingSeconds, long nowMillis) {
         CacheSettings.Prefetch prefetch = settings.prefetch();

@@ -18,7 +18,9 @@ import java.util.Optional;
  * prefer_positive; servfail DURATION; disable success|denial [ZONES...]; keepttl }}.
  */
 public final class CacheSetup implements PluginSetup {
+    /** The number of shards in each cache. The capacities below count entries over all shards. */
     private static final int SHARDS = 256;
+
     private static final int DEFAULT_CAPACITY = 39 * SHARDS;
     private static final int MIN_CAPACITY = 4 * SHARDS;
     private static final long DEFAULT_MAX_TTL_SECONDS = 3600;
@@ -75,6 +77,11 @@ public final class CacheSetup implements PluginSetup {
         private Optional<CacheSettings.ServeStale> stale = Optional.empty();
         private Optional<Directive> stalePolicyLine = Optional.empty();
 
+        /**
+         * Parses one option. {@code success} and {@code denial} limit the positive and the negative
+         * cache. {@code prefer_positive} lets a stale answer win over a newer negative response.
+         * {@code keepttl} serves the original TTL instead of the remaining one.
+         */
         void parseLine(Directive directive, Directive line, SetupInput input) {
             switch (line.keyword()) {
                 case "success" -> success = parseRetention(line, success);
@@ -158,7 +165,10 @@ public final class CacheSetup implements PluginSetup {
         return new CacheSettings.Retention(capacity, max, min, defaults.disabledZones());
     }
 
-    /** Parses {@code prefetch AMOUNT [[DURATION] [PERCENTAGE%]]}. */
+    /**
+     * Parses {@code prefetch AMOUNT [[DURATION] [PERCENTAGE%]]}. An entry with AMOUNT hits, at most
+     * DURATION apart, is refreshed when PERCENTAGE of its TTL remains.
+     */
     private static CacheSettings.Prefetch parsePrefetch(Directive line) {
         List<CorefileToken> args = line.args();
         if (args.isEmpty() || args.size() > 3) {

@@ -11,7 +11,9 @@ import java.util.Optional;
  * choosing entries.
  *
  * <p>The caches are separate so that queries for nonexistent names cannot evict positive responses.
- * By default the newer response to a query wins, but SERVFAIL never replaces an answer.
+ * By default the newer response to a query wins, but SERVFAIL never replaces an answer. With {@code
+ * serve_stale_policy prefer_positive}, the last response that contained the queried records wins
+ * over newer ones without them, until it is too stale to serve.
  */
 final class CachedResponseStore {
     private final CacheSettings settings;

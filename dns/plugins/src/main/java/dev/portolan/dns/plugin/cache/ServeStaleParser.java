@@ -13,6 +13,10 @@ import java.util.Locale;
 /**
  * Parses the cache option {@code serve_stale [DURATION [immediate [TTL [RECHECK]] | verify [TIMEOUT
  * [TTL [RECHECK]]]]]}.
+ *
+ * <p>An entry is served for up to DURATION after it expires, with the given TTL. {@code immediate}
+ * serves it at once and refreshes it in the background; {@code verify} first waits up to TIMEOUT
+ * for a refresh. RECHECK is the backoff after a failed refresh.
  */
 final class ServeStaleParser {
     private static final Duration DEFAULT_MAX_STALENESS = Duration.ofHours(1);
@@ -20,8 +24,8 @@ final class ServeStaleParser {
     private static final long MAX_TTL_SECONDS = 0xffff_ffffL;
 
     /**
-     * The default TTL of stale responses under {@code strict}, as RFC 8767 §4 recommends. CoreDNS
-     * uses 0.
+     * The default TTL of stale responses in a server block with the {@code strict} directive, as
+     * RFC 8767 §4 recommends. Other blocks use 0, as CoreDNS does.
      */
     private static final long STRICT_TTL_SECONDS = 30;
 

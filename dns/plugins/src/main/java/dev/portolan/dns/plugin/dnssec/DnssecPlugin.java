@@ -107,8 +107,9 @@ final class DnssecPlugin implements Plugin {
     }
 
     /**
-     * Adds a signed NSEC record to a negative response. NXDOMAIN becomes NOERROR, as compact denial
-     * requires.
+     * Adds a signed NSEC record to a negative response. NXDOMAIN becomes NOERROR, because compact
+     * denial (RFC 9824) claims that the name exists without the queried type. With the {@code
+     * strict} directive, the record also marks a nonexistent name with the NXNAME type.
      *
      * @param deniedName the name that lacks the queried type
      */

@@ -24,6 +24,9 @@ import java.util.regex.Pattern;
  * Parses the Corefile directive {@code dnstap SOCKET [full [BUFFER [QUEUE]]] { identity NAME;
  * version VERSION; extra FORMAT; message_types TYPES...; skipverify }}, which appears once per
  * collector.
+ *
+ * <p>{@code full} includes the DNS messages in wire format. BUFFER is the TCP send buffer in MiB,
+ * and QUEUE is the queue capacity in units of 10,000 exchanges.
  */
 public final class DnstapSetup implements PluginSetup {
     private static final Pattern COLLECTOR_URL =

@@ -13,7 +13,9 @@ import java.util.Optional;
 
 /**
  * Parses the Corefile directive {@code erratic [ZONES...] { drop [N]; delay [N [DURATION]];
- * truncate [N]; large }}.
+ * truncate [N]; large }}, which injects faults for testing DNS clients. Each fault affects every
+ * Nth query, and {@code large} answers with 30 A records. If no fault is configured, every second
+ * query is dropped.
  */
 public final class ErraticSetup implements PluginSetup {
     private static final int DEFAULT_PERIOD = 2;

@@ -31,6 +31,7 @@ final class ErrorsPlugin implements Plugin {
         return "errors";
     }
 
+    /** Returns a constant, because this plugin never invalidates the listener's response cache. */
     @Override
     public long cacheVersion() {
         return 0;

@@ -23,6 +23,7 @@ import java.util.Optional;
  *
  * @param source the plugin name, for metrics and logs
  * @param fallthrough the zones in which names without records go to the next plugin
+ * @param rules whether to follow CoreDNS or the RFCs where they differ
  */
 public record ZoneResponder(String source, List<DomainName> fallthrough, AnswerRules rules) {
     private static final int OPCODE_QUERY = 0;

@@ -55,7 +55,8 @@ public record ZoneTransferResponder(String source) {
 
     /** Returns the transfer for a request that {@link #isAllowed} accepts. */
     public Reply respond(Request request, Zone zone) {
-        // A client-specific response is neither cached nor shuffled.
+        // Marking the transfer as client-specific keeps other plugins from caching it or shuffling
+        // its records.
         return Reply.answer(source, records(request, zone), List.of()).forThisClientOnly();
     }
 

@@ -20,7 +20,12 @@ import java.util.Set;
 
 import javax.net.ssl.SSLSocketFactory;
 
-/** Collects the options in the block of one {@code forward} directive, line by line. */
+/**
+ * Collects the options in the block of one {@code forward} directive, line by line. {@code
+ * failover} lists the response codes that send a query to the directive's next upstream; {@code
+ * next} and {@code next_on_nodata} send it to the next {@code forward} directive. A limit of zero
+ * means no limit, and {@code max_fails 0} disables health checks.
+ */
 final class ForwardOptionsParser {
     private final Directive directive;
     private final UpstreamOptions common;

@@ -33,8 +33,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 
 /**
- * The {@code globalname} plugin. Answers from the federation's GlobalName and DNSEndpoint objects.
- * Returns SERVFAIL until the first service catalog is complete, because clients would cache the
+ * The {@code globalname} plugin, which serves the names that tenants publish outside {@code
+ * clusterset.local}. A GlobalName resolves to the gateways of the member clusters that export a
+ * service, chosen per client. A DNSEndpoint holds static records.
+ *
+ * <p>Returns SERVFAIL until the first service catalog is complete, because clients would cache the
  * negative answers of an empty zone.
  */
 final class GlobalNamePlugin implements Plugin {
@@ -150,6 +153,10 @@ final class GlobalNamePlugin implements Plugin {
                 target);
     }
 
+    /**
+     * Draws the query's random slot, from 0 to 9. A member cluster that has just started serving
+     * appears only in the low slots, so its traffic increases gradually.
+     */
     private RoutingPreference preference() {
         return new RoutingPreference(
                 settings.spillPercent(), random.nextInt(RoutingPreference.LAST_SLOT + 1));

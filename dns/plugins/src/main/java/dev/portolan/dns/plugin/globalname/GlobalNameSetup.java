@@ -17,11 +17,17 @@ import java.util.Optional;
 
 /**
  * Parses the Corefile directive {@code globalname [ZONES...] { ns NAME [ADDRESS...]; spill PERCENT;
- * fallthrough [ZONES...] }}.
+ * fallthrough [ZONES...] }}, which serves tenants' names for exported services and their static
+ * records.
+ *
+ * <p>{@code ns} adds a name server and its glue to the zones. {@code spill} omits a member cluster
+ * from answers once its CPU or memory utilization reaches PERCENT, if a less loaded one is
+ * available.
  */
 public final class GlobalNameSetup implements PluginSetup {
     static final String NAME = "globalname";
 
+    /** A percentage that no member cluster's utilization reaches. */
     private static final int SPILL_DISABLED = 101;
 
     private final CatalogSource catalog;

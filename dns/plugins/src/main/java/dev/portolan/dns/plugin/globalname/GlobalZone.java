@@ -22,9 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The authoritative lookup (RFC 1034 §4.3.2) over the GlobalNames and DNSEndpoints of one catalog
- * revision. Unlike a {@link dev.portolan.dns.zone.Zone} it parses a name's records on first use, so
- * a tenant's write does not stall the listener with a rebuild. Thread-safe.
+ * The authoritative lookup (RFC 1034 §4.3.2) over the names that tenants have published at one
+ * catalog revision. DNSEndpoints hold static records; GlobalNames name exported services, whose
+ * addresses the caller selects per client.
+ *
+ * <p>Unlike a {@link dev.portolan.dns.zone.Zone}, this class parses a name's records on first use,
+ * so a tenant's write does not stall the listener with a rebuild. Thread-safe.
  */
 final class GlobalZone {
     private static final Logger LOG = LoggerFactory.getLogger(GlobalZone.class);

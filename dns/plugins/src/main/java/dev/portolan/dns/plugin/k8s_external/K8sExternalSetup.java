@@ -14,7 +14,9 @@ import java.util.Optional;
 
 /**
  * Parses the Corefile directive {@code k8s_external [ZONES...] { apex LABEL; ttl N; headless;
- * fallthrough [ZONES...] }}.
+ * fallthrough [ZONES...] }}, which serves the external addresses of Services. {@code apex} sets
+ * this server's name to {@code ns1.LABEL.ZONE}, and {@code headless} also serves the endpoints of
+ * headless services.
  */
 public final class K8sExternalSetup implements PluginSetup {
     private static final int MAX_TTL_SECONDS = 3600;

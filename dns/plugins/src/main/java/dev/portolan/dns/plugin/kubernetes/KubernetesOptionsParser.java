@@ -22,7 +22,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Collects the options in the block of the {@code kubernetes} directive, line by line. */
+/**
+ * Collects the options in the block of the {@code kubernetes} directive, line by line. The options
+ * follow CoreDNS. {@code multicluster} names the zones that serve ServiceImports instead of local
+ * Services, and {@code zonal} lets a query name select endpoints by topology zone.
+ */
 final class KubernetesOptionsParser {
     private static final Logger log = LoggerFactory.getLogger(KubernetesOptionsParser.class);
     private static final int MAX_TTL_SECONDS = 3600;
@@ -222,7 +226,11 @@ final class KubernetesOptionsParser {
                 fallthrough);
     }
 
-    /** Returns the watches to start. Kinds that the configuration does not need are not watched. */
+    /**
+     * Returns the watches to start. Kinds that the configuration does not need are not watched. If
+     * {@code labels} filters the EndpointSlices, imported slices get a second watch so that the
+     * filter does not hide them.
+     */
     WatchRequest watchRequest() {
         List<WatchedKind> kinds = new ArrayList<>();
         kinds.add(new WatchedKind(ResourceType.NAMESPACES, namespaceLabels, true));

@@ -72,6 +72,10 @@ final class KubernetesPlugin implements Plugin {
         return isSynced ? reply : responder.notReady(request.query(), zone.get());
     }
 
+    /**
+     * Answers for a server block with the {@code strict} directive, which corrects the
+     * CoreDNS-compatible response where it departs from the RFCs.
+     */
     private Reply answerStrictly(Request request, DomainName zone, ClusterZoneResponder responder) {
         var coreDnsBehavior =
                 new StrictServiceResolver.CoreDnsResolver() {
@@ -105,7 +109,8 @@ final class KubernetesPlugin implements Plugin {
             return responder.notReady(request.query(), zone);
         }
         List<ResourceRecord> records = responder.transfer(zone);
-        // A client-specific response is neither cached nor shuffled.
+        // Marking the transfer as client-specific keeps other plugins from caching it or shuffling
+        // its records.
         return Reply.answer(name(), isUdp ? List.of(records.getFirst()) : records, List.of())
                 .forThisClientOnly();
     }

@@ -45,7 +45,10 @@ final class LoadBalancePlugin implements Plugin {
         return "loadbalance";
     }
 
-    /** Client-specific responses are never reordered, so they remain cacheable. */
+    /**
+     * Returns a constant, which lets the listener's response cache reuse client-specific responses.
+     * This plugin never reorders them.
+     */
     @Override
     public long clientCacheVersion() {
         return 0;

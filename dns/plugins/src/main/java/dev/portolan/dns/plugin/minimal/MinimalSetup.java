@@ -33,6 +33,9 @@ public final class MinimalSetup implements PluginSetup {
             return "minimal";
         }
 
+        /**
+         * Returns a constant, because this plugin never invalidates the listener's response cache.
+         */
         @Override
         public long cacheVersion() {
             return 0;

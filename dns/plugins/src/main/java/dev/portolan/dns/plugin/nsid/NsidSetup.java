@@ -50,6 +50,9 @@ public final class NsidSetup implements PluginSetup {
             return "nsid";
         }
 
+        /**
+         * Returns a constant, because this plugin never invalidates the listener's response cache.
+         */
         @Override
         public long cacheVersion() {
             return 0;

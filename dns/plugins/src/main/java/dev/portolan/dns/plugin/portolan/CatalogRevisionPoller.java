@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Polls the catalog revision once per second and reports the zones as changed when it advances, so
- * that secondaries receive a NOTIFY.
+ * Polls the revision of the catalog of exported services once per second. The revision is the
+ * zones' SOA serial, so when it advances the zones are reported as changed and secondaries receive
+ * a NOTIFY.
  */
 final class CatalogRevisionPoller {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

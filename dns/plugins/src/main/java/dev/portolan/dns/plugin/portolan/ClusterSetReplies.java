@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Builds the positive, negative and SERVFAIL responses of a cluster set zone.
+ * Builds the positive, negative and SERVFAIL responses of a cluster set zone such as {@code
+ * clusterset.local}. Answers depend on the client's location, so they are marked as
+ * client-specific, which keeps other plugins from caching or reordering them.
  *
- * @param revision the catalog revision, used as the SOA serial
+ * @param revision the revision of the catalog of exported services, used as the SOA serial
  */
 record ClusterSetReplies(String pluginName, int ttlSeconds, Revision revision) {
     private static final long MAX_SOA_TTL_SECONDS = 300;
@@ -28,6 +30,10 @@ record ClusterSetReplies(String pluginName, int ttlSeconds, Revision revision) {
                 .withSections(List.of(), List.of(soa(query, zone)), List.of());
     }
 
+    /**
+     * Returns the SERVFAIL for a server that has been without a Raft quorum for longer than the
+     * {@code stale} option allows.
+     */
     Reply tooStale(Query query, DomainName zone, Duration staleness) {
         return Reply.failure(
                         ResponseCode.SERVFAIL,

@@ -103,14 +103,19 @@ final class ClusterSetResolver {
         return catalog;
     }
 
-    /** Returns true if answers depend on a random draw, and therefore must not be cached. */
+    /**
+     * Returns true if answers depend on a random draw, and therefore must not be cached. Slow start
+     * gives a newly serving member cluster a growing fraction of the answers, and {@code policy
+     * room} weights members by free capacity.
+     */
     boolean isRandomized() {
         return catalog.isSlowStartActive() || settings.answerOptions().policy().dependsOnSlot();
     }
 
     /**
-     * Returns the conditions under which the response cache may reuse a response. An NXDOMAIN stays
-     * valid while unrelated services change, so its SOA serial may lag.
+     * Returns the conditions under which the response cache may reuse a response. The catalog
+     * tracks changes per hash partition of service names, so a response for one service survives
+     * changes in other partitions. The SOA serial of a reused NXDOMAIN may therefore lag.
      *
      * @param isStale whether the response is marked as stale; such a response quotes the revision,
      *     so any change invalidates it

@@ -28,7 +28,8 @@ import java.util.Set;
 
 /**
  * Builds a complete cluster set zone for a zone transfer, by resolving every name for one client
- * location. The {@code _why} records are excluded.
+ * location. The diagnostic {@code _why} TXT records, which explain the choice of member clusters,
+ * are excluded.
  */
 record ClusterSetZoneBuilder(
         ClusterSetResolver resolver,
@@ -95,6 +96,10 @@ record ClusterSetZoneBuilder(
         }
     }
 
+    /**
+     * Adds the {@code CLUSTER.SERVICE} names of one exporting member cluster, which exist only in
+     * the naming schema of Submariner's Lighthouse.
+     */
     private void add(ServiceExporter exporter, DomainName service, List<ResourceRecord> records) {
         DomainName owner = DomainName.below(service, exporter.cluster().value());
         add(owner, records, RecordType.A, RecordType.AAAA, RecordType.SRV);
@@ -107,7 +112,10 @@ record ClusterSetZoneBuilder(
         }
     }
 
-    /** Reads the service once. A query for each endpoint would take quadratic time. */
+    /**
+     * Adds the records of every endpoint name from one lookup of the service. A query for each
+     * endpoint would take quadratic time.
+     */
     private void addEndpoints(
             ImportedService service, DomainName owner, List<ResourceRecord> records) {
         Map<ServiceSubset.SingleEndpoint, ResolvedService> index =

@@ -58,13 +58,20 @@ final class PortolanPlugin implements Plugin {
     }
 
     /**
-     * Returns a constant, because each cacheable response carries its own {@link ResponseValidity}.
+     * Returns a constant, so the listener's response cache never invalidates this plugin's
+     * responses all at once. Each cacheable response carries its own {@link ResponseValidity}
+     * instead.
      */
     @Override
     public long clientCacheVersion() {
         return 0;
     }
 
+    /**
+     * Answers a query in the plugin's zones. The response may be reused for other clients at the
+     * same location, unless it depends on a random draw or the server block has the {@code strict}
+     * directive.
+     */
     @Override
     public Reply serve(Request request, QueryHandler next) {
         DomainName qname = request.query().name();
@@ -122,10 +129,18 @@ final class PortolanPlugin implements Plugin {
                         current.validityOf(request.query(), zone.get(), isStale, client, this));
     }
 
+    /**
+     * Returns true if no Raft quorum has confirmed the catalog of exported services for longer than
+     * the {@code stale} option allows.
+     */
     private boolean isTooStale() {
         return source.staleness().compareTo(settings.answerOptions().maxStaleness()) > 0;
     }
 
+    /**
+     * Answers as CoreDNS would. With the {@code strict} directive, corrects the response where it
+     * departs from the RFCs.
+     */
     private Reply answer(
             Query query, DomainName zone, ClusterSetResolver resolver, ClientLocation client) {
         if (settings.rules() == AnswerRules.COREDNS) {

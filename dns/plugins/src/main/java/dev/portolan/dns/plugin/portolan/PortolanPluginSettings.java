@@ -31,13 +31,14 @@ record PortolanPluginSettings(
     /**
      * The options that decide which addresses a client receives.
      *
-     * @param spillPercent the load at which a member cluster is omitted, provided that another one
-     *     is available
+     * @param spillPercent the CPU or memory utilization at which a member cluster is omitted,
+     *     provided that a less loaded one is available
      * @param policy the ordering and filtering of healthy member clusters
-     * @param maxAnswers the maximum number of addresses in a response
+     * @param maxAnswers the maximum number of addresses per address family in a response
      * @param ecsEnabled whether EDNS Client Subnet overrides the source address
-     * @param whyEnabled whether {@code _why.SERVICE.NAMESPACE.svc} explains the selection
-     * @param maxStaleness the maximum time to keep serving without confirmation from a quorum
+     * @param whyEnabled whether a TXT query for {@code _why.SERVICE.NAMESPACE.svc} explains the
+     *     selection
+     * @param maxStaleness the maximum time to keep serving without confirmation from a Raft quorum
      */
     record AnswerOptions(
             int spillPercent,

@@ -18,9 +18,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Parses the Corefile directive {@code portolan [ZONES...] { ttl N; schema mcs|lighthouse;
- * noendpoints; policy nearest [MILLISECONDS]|room; spill N; max_answers N; ecs; why; stale
- * DURATION; fallthrough [ZONES...] }} and its alias {@code multicluster}.
+ * Parses the Corefile directive {@code portolan [ZONES...] { OPTIONS }} and its alias {@code
+ * multicluster}, which serve exported services in zones such as {@code clusterset.local}.
+ *
+ * <pre>
+ * ttl N                   the TTL of records in seconds
+ * schema mcs|lighthouse   name services as KEP-1645 or as Submariner's Lighthouse does
+ * noendpoints             serve neither endpoint names nor headless services
+ * policy nearest [MS]     order member clusters by latency (the default), and omit any
+ *                         that is more than MS milliseconds farther than the nearest
+ * policy room             put members first in proportion to their free capacity
+ * spill N                 omit a member at N% CPU or memory utilization, if a less
+ *                         loaded one is available; off by default
+ * max_answers N           return at most N addresses per address family
+ * ecs                     locate clients by EDNS Client Subnet
+ * why                     explain the choice of members in TXT records at
+ *                         _why.SERVICE.NAMESPACE.svc
+ * stale DURATION          answer SERVFAIL after this long without a Raft quorum;
+ *                         by default, keep serving the last known services
+ * fallthrough [ZONES...]  pass unknown names to the next plugin
+ * </pre>
  */
 public final class PortolanSetup implements PluginSetup {
     private static final int DEFAULT_TTL_SECONDS = 5;
@@ -48,6 +65,11 @@ public final class PortolanSetup implements PluginSetup {
         return name;
     }
 
+    /**
+     * Creates the plugin, and marks the Corefile as federated, which means that it needs a current
+     * catalog of exported services. The input's rules decide whether responses follow CoreDNS or,
+     * with the {@code strict} directive, the RFCs.
+     */
     @Override
     public Optional<Plugin> setUp(SetupInput input) {
         Directive directive = input.singleDirective();
@@ -119,8 +141,8 @@ public final class PortolanSetup implements PluginSetup {
     }
 
     /**
-     * Parses {@code nearest}, {@code nearest MILLISECONDS} or {@code room} (weighted by free
-     * capacity).
+     * Parses {@code nearest}, {@code nearest MILLISECONDS} or {@code room}. Plain {@code nearest}
+     * puts the nearest member cluster first and omits none for its latency.
      */
     private static RoutingPreference.Policy parsePolicy(Directive line) {
         List<String> words = line.args().stream().map(CorefileToken::text).toList();

@@ -46,7 +46,8 @@ record ResolvedService(
      * @param labels the endpoint or cluster labels to prepend to the service name; empty for the
      *     service itself
      * @param priority the SRV priority (RFC 2782); clients try lower values first
-     * @param ports see {@link ServiceExporter#endpointPorts}
+     * @param ports the ports that a headless service's pod listens on, or empty if they are the
+     *     service's ports
      */
     record Target(
             AddressRecordData address,
@@ -143,8 +144,9 @@ record ResolvedService(
     }
 
     /**
-     * Applies Lighthouse semantics: a ClusterSetIP service has one address per family and only the
-     * ports that all exporters share, and a service exists even without ready endpoints.
+     * Applies the rules of Submariner's Lighthouse: a ClusterSetIP service has one address per
+     * family and only the ports that all exporters share, and a service exists even without ready
+     * endpoints.
      */
     ResolvedService forLighthouse() {
         if (type == ImportType.HEADLESS) {

@@ -13,9 +13,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
- * A cache of service records, keyed by service, client location and random turn. An entry stays
- * valid when other services change. Four-way set-associative, and bounded in entries and bytes.
- * Thread-safe.
+ * A cache of service records, keyed by service, client location and turn. The turn is a number from
+ * 0 to 9 that a query draws at random when traffic is split between member clusters, so each turn
+ * can have a different answer.
+ *
+ * <p>An entry stays valid when other services change. Four-way set-associative, and bounded in
+ * entries and bytes. Thread-safe.
  */
 final class ServiceRecordCache {
     private static final int CAPACITY = 1 << 16;
@@ -132,8 +135,8 @@ final class ServiceRecordCache {
     }
 
     /**
-     * Beyond the byte limit, evicts only entries that are larger than their share, so that huge
-     * services do not displace small ones.
+     * Stores an entry. Beyond the byte limit, evicts only entries larger than {@code MAX_BYTES /
+     * CAPACITY}, so that huge services do not displace small ones.
      */
     private void put(int slot, Entry entry) {
         Entry replaced = entries.getAndSet(slot, entry);

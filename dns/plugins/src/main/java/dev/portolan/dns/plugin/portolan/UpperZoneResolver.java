@@ -27,7 +27,8 @@ record UpperZoneResolver(
     private static final long VERSION_TTL_SECONDS = 28_800;
 
     /**
-     * Answers a query.
+     * Answers a query. As in CoreDNS, a TXT query gets NXDOMAIN for every name but {@code
+     * dns-version}, even if the name exists.
      *
      * @param labels at most two labels below the zone, from right to left
      */

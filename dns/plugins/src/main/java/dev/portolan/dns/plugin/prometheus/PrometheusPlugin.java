@@ -90,6 +90,7 @@ final class PrometheusPlugin implements Plugin {
         }
     }
 
+    /** Returns a constant, because this plugin never invalidates the listener's response cache. */
     @Override
     public long cacheVersion() {
         return 0;

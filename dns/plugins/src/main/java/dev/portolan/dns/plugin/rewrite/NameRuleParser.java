@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses a {@code rewrite name [TYPE] FROM TO} rule. If TYPE is given, any number of {@code answer
- * auto}, {@code answer name FROM TO} and {@code answer value FROM TO} options may follow. Only the
- * first needs the keyword {@code answer}.
+ * Parses a {@code rewrite name [TYPE] FROM TO} rule. TYPE is exact, prefix, suffix, substring or
+ * regex.
+ *
+ * <p>If TYPE is given, options that rewrite the response may follow: {@code answer auto} restores
+ * the original name, {@code answer name FROM TO} rewrites owner names, and {@code answer value FROM
+ * TO} rewrites names in RDATA. Only the first option needs the keyword {@code answer}.
  */
 final class NameRuleParser {
     private final CorefileToken field;

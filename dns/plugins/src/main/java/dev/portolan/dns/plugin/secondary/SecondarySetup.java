@@ -24,6 +24,9 @@ import java.util.Optional;
  * Parses the Corefile directive {@code secondary [ZONES...] { transfer from ADDRESS...; key NAME
  * [ALGORITHM]; catalog [DOMAINS...]; fallthrough [ZONES...] }}, which may be repeated for zones
  * with different primaries.
+ *
+ * <p>{@code key} signs requests with a key of the {@code tsig} plugin. {@code catalog} treats the
+ * zones as catalog zones (RFC 9432), and also transfers the zones that they list within DOMAINS.
  */
 public final class SecondarySetup implements PluginSetup {
     private static final int DNS_PORT = 53;

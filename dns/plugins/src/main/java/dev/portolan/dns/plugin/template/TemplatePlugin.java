@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code template} plugin: answers a query from the first {@code template} directive that
- * matches it.
+ * The {@code template} plugin: answers a query from the Go templates of the first {@code template}
+ * directive that matches it. If a directive covers the query's class, type and zone but its
+ * patterns or conditions do not match, the response is SERVFAIL unless {@code fallthrough} applies.
  */
 final class TemplatePlugin implements Plugin {
     static final String NAME = "template";

@@ -117,6 +117,10 @@ public final class TraceSetup implements PluginSetup {
                         + "\": expected HOST:PORT or http://HOST:PORT");
     }
 
+    /**
+     * Parses {@code client_server}, which makes a query's span reuse the client's span ID instead
+     * of becoming its child. Zipkin merges the two spans.
+     */
     private static boolean parseClientServer(Directive line, Collector collector) {
         if (line.args().size() > 1) {
             throw line.wrongArguments();
@@ -132,6 +136,10 @@ public final class TraceSetup implements PluginSetup {
         };
     }
 
+    /**
+     * Parses an option of the span exporter. Despite their names, the {@code zipkin_max_*} options
+     * apply to every collector.
+     */
     private static ExportOptions parseExportOption(
             Directive directive, Directive line, ExportOptions current, Collector collector) {
         return switch (line.keyword()) {

@@ -22,6 +22,9 @@ import java.util.Optional;
 /**
  * Parses the Corefile directive {@code transfer [ZONES...] { to ADDRESS...; source ADDRESS; key
  * NAME [ALGORITHM] }}. Each occurrence defines one rule.
+ *
+ * <p>{@code to} lists the clients that may transfer the zones. Single addresses also receive NOTIFY
+ * messages, whose local address and TSIG key are set by {@code source} and {@code key}.
  */
 public final class TransferSetup implements PluginSetup {
     private static final int DNS_PORT = 53;

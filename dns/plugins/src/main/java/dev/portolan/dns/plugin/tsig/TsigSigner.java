@@ -35,7 +35,12 @@ record TsigSigner(
         int messageId,
         InstantSource clock)
         implements MessageSigner {
+    /**
+     * The record header, the fixed TSIG fields, and the server time that a BADTIME response
+     * carries.
+     */
     private static final int FIXED_RECORD_BYTES = 10 + 16 + 6;
+
     private static final int MAX_MAC_BYTES = 64;
     private static final int ARCOUNT_OFFSET = 10;
 

@@ -21,6 +21,7 @@ final class ViewPlugin implements Plugin {
         return "view";
     }
 
+    /** Returns a constant, because this plugin never invalidates the listener's response cache. */
     @Override
     public long cacheVersion() {
         return 0;

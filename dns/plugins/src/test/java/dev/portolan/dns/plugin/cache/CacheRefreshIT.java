@@ -19,7 +19,12 @@ import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 
-/** Tests stale serving, prefetching and response reuse in the {@code cache} plugin. */
+/**
+ * Tests stale serving, prefetching and response reuse in the {@code cache} plugin. A stale response
+ * carries Extended DNS Error 3, or 19 for NXDOMAIN. With {@code verify [TIMEOUT [TTL [RECHECK]]]}
+ * the plugin tries a refresh before it serves an expired entry, and backs off for RECHECK if that
+ * fails.
+ */
 class CacheRefreshIT {
     private static final String NAME = "www.example.org.";
 

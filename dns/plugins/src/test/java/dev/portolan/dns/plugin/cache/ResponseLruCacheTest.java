@@ -15,6 +15,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests that the cache is bounded by memory as well as by entry count. A capacity of 1,024 gives
+ * each of the 256 shards four entries and 32 KiB, so a shard holds one response of 60 records and
+ * none of 200.
+ */
 class ResponseLruCacheTest {
     @ParameterizedTest
     @CsvSource({"1, 1024", "60, 256", "200, 0"})

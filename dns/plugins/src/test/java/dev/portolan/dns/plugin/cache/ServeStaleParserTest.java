@@ -9,6 +9,11 @@ import dev.portolan.dns.zone.AnswerRules;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests the TTL of stale responses. The default is 0 as in CoreDNS, or 30 seconds (RFC 8767 §4) if
+ * the {@code strict} directive selects the RFC rules. The duration after {@code immediate} sets the
+ * TTL, but the first one after {@code verify} is a timeout.
+ */
 class ServeStaleParserTest {
     @ParameterizedTest
     @CsvSource({

@@ -23,6 +23,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
+/**
+ * Tests the NSEC records that the {@code dnssec} plugin generates on the fly. The next name must be
+ * the owner's immediate successor (RFC 4471), even at the length limit of 255 bytes. Otherwise an
+ * attacker could replay the signed record to deny names that exist.
+ */
 class DnssecDenialTest {
     /** A name of 251 bytes, which leaves room for a label of three. */
     private static final String SUFFIX = "p." + ("x".repeat(60) + ".").repeat(4) + "org.";

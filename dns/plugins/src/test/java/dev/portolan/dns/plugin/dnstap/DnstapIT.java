@@ -128,6 +128,10 @@ class DnstapIT {
                 .noneMatch(line -> line.contains("query_message"));
     }
 
+    /**
+     * The collector never completes the handshake, so the default queue of 10,000 exchanges fills
+     * up and the rest are dropped.
+     */
     @Test
     void stalledCollectorDoesNotBlockQueries() throws Exception {
         try (var stalledCollector = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -42,6 +42,7 @@ abstract class GlobalNameFixture {
         delegate("example.org", "shop");
     }
 
+    /** Stores a ZoneDelegation, which allows a namespace to publish names in a zone. */
     void delegate(String zone, String namespace) {
         put(
                 ResourceType.ZONE_DELEGATIONS,
@@ -106,6 +107,9 @@ abstract class GlobalNameFixture {
                         .formatted(taints, ready ? "True" : "False"));
     }
 
+    /**
+     * Exports {@code shop/web} from fra, lon and tyo, whose gateway addresses end in 1, 2 and 3.
+     */
     void exportFromThreeClusters() {
         for (Map.Entry<String, Integer> entry :
                 new TreeMap<>(Map.of("fra", 1, "lon", 2, "tyo", 3)).entrySet()) {
@@ -123,6 +127,11 @@ abstract class GlobalNameFixture {
         put(ResourceType.SERVICE_EXPORTS, SHOP, "web", "\"spec\": {}");
     }
 
+    /**
+     * Publishes {@code shop/web} under a host name.
+     *
+     * @param extraSpec further JSON fields of the spec, with a leading comma
+     */
     void putGlobalName(String objectName, String hostname, String extraSpec) {
         put(
                 ResourceType.GLOBAL_NAMES,

@@ -27,7 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Tests the Geo strategy end to end, with a GeoIP database and {@code dig +subnet}. */
+/**
+ * Tests a GlobalName, a custom DNS name for an exported service, with the Geo strategy. A client
+ * gets a ready member cluster listed for its country, else one for its continent, else one without
+ * a location. Runs end to end, with a GeoIP database and {@code dig +subnet}.
+ */
 @Timeout(60)
 class GlobalNameIT {
     @TempDir Path directory;

@@ -25,7 +25,12 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Tests the responses of the {@code globalname} plugin for GlobalName and DNSEndpoint manifests.
+ * Tests the responses of the {@code globalname} plugin for GlobalNames (DNS names of exported
+ * services) and DNSEndpoints (static records).
+ *
+ * <p>An answer's last octet identifies the member cluster: 1 is fra, 2 is lon and 3 is tyo. All
+ * names are published by the namespace {@code shop}; {@code delegate} gives a subzone to another
+ * namespace.
  */
 final class GlobalNamePluginTest extends GlobalNameFixture {
     @Test
@@ -232,6 +237,10 @@ final class GlobalNamePluginTest extends GlobalNameFixture {
                 .isTrue();
     }
 
+    /**
+     * A tenant must not capture a name by publishing below it, by publishing in another namespace's
+     * zone, or by reusing the name of a name server from the Corefile.
+     */
     @Test
     void aTenantShadowsNeitherForwardedNamesNorNameServers() {
         fallthrough = Optional.of(List.of(DomainName.ROOT));

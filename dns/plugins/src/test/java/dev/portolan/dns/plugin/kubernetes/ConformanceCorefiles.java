@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds the Corefile for a conformance case: the one that it was recorded with, or the equivalent
- * of the setup in CoreDNS's test.
+ * Builds the Corefile for a conformance case. An {@code oracle} case was recorded from a running
+ * CoreDNS and gets the configuration of that recording. Other cases come from CoreDNS's test tables
+ * and get the equivalent of the test's setup.
  */
 final class ConformanceCorefiles {
     private ConformanceCorefiles() {}

@@ -17,6 +17,10 @@ final class CoreDnsCaseCorrections {
 
     private CoreDnsCaseCorrections() {}
 
+    /**
+     * Returns the corrected case. An {@code oracle} case was recorded from a running CoreDNS and
+     * needs no correction.
+     */
     static JsonNode apply(JsonNode json) {
         if (json.path("kind").asText().startsWith("oracle")) {
             return json;

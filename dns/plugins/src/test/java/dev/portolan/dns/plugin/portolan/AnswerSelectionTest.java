@@ -41,7 +41,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** Tests the selection and order of addresses when several member clusters export a service. */
+/**
+ * Tests the selection and order of addresses when several member clusters export a service. The
+ * nearest member comes first, but is omitted once its utilization reaches the spill percentage. A
+ * spill percentage of 101 disables that rule.
+ */
 final class AnswerSelectionTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final DomainName CART = DomainName.parse("cart.shop.svc.clusterset.local.");
@@ -224,6 +228,10 @@ final class AnswerSelectionTest {
                 .containsExactly("192.0.2.2");
     }
 
+    /**
+     * Slow start raises a newly serving member from one to ten of every ten answers. After 25 of 90
+     * seconds, tyo has reached three.
+     */
     @Test
     void memberInSlowStartGetsFractionOfAnswers() {
         ServiceExporter established = exporter(FRA, 0, "192.0.2.1");
@@ -255,6 +263,10 @@ final class AnswerSelectionTest {
                 .contains("2. tyo: left out: in slow start, included in 3 of 10 answers");
     }
 
+    /**
+     * The server has had no quorum for two hours. Extended DNS Error 14 is Not Ready, and 3 is
+     * Stale Answer.
+     */
     @ParameterizedTest
     @CsvSource({"1, SERVFAIL, 14", "3, NOERROR, 3"})
     void servesWithoutQuorumUntilStalenessLimit(int hours, String code, int extendedError) {

@@ -28,7 +28,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** Tests which names a transferred cluster set zone contains under each naming schema. */
+/**
+ * Tests which names a transferred cluster set zone contains under each naming schema. The schema of
+ * Submariner's Lighthouse adds {@code CLUSTER.SERVICE} names and gives the service one address. The
+ * MCS schema (KEP-1645) has no cluster names and lists the gateway of each exporting member.
+ */
 class LighthouseZoneTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final List<ServicePort> PORTS = List.of(new ServicePort("http", "TCP", 80));

@@ -16,7 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Tests the parsing of the {@code portolan} directive and its error messages. */
+/**
+ * Tests the parsing of the {@code portolan} directive, which serves exported services, and its
+ * error messages. {@code policy} orders member clusters by latency or by free capacity ({@code
+ * room}), {@code spill} is the utilization percentage at which a member is omitted, and {@code
+ * stale} limits the time to serve without a quorum.
+ */
 class PortolanSetupTest {
     @ParameterizedTest
     @ValueSource(

@@ -61,6 +61,10 @@ final class ReportedEndpointsTest {
         assertThat(resolve("web", RecordType.A).answers()).isEmpty();
     }
 
+    /**
+     * A member's report is cut to 100 ports and 256 gateway addresses, and a response to 10,000 SRV
+     * records.
+     */
     @Test
     void portsGatewaysAndSrvRecordsAreLimited() {
         report("db", true, 1000, addresses().stream().map(ReportedEndpointsTest::ready).toList());
@@ -122,6 +126,10 @@ final class ReportedEndpointsTest {
                 .doesNotContain(name("big"));
     }
 
+    /**
+     * Each turn is a separate cache key. The cache's 64 MiB hold about 350 of the 1,000 huge
+     * entries.
+     */
     @Test
     void hugeServicesEvictEachOtherFromTheCacheButNotSmallOnes() {
         report("db", true, 1, addresses().stream().map(ReportedEndpointsTest::ready).toList());

@@ -10,6 +10,11 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.stream.Stream;
 
+/**
+ * Tests the limit of one address per service that applies in compatibility with Submariner's
+ * Lighthouse. The limit counts per address family, or a dual-stack service would lose its AAAA
+ * record.
+ */
 class ResolvedServiceTest {
     @Test
     void answerLimitKeepsBothAddressFamilies() {

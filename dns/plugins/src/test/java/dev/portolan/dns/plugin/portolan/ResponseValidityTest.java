@@ -27,7 +27,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** Tests for which clients, and for how long, a cached cluster set response may be reused. */
+/**
+ * Tests for which clients, and for how long, a cached cluster set response may be reused. Answers
+ * depend on the member cluster that the client is in. While no Raft quorum confirms the catalog of
+ * exported services, responses are marked as stale and quote its revision, so a change in either
+ * staleness or revision invalidates them.
+ */
 final class ResponseValidityTest {
     private static final Duration MAX_STALENESS = Duration.ofHours(1);
     private static final ClusterName FRA = new ClusterName("fra");

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests that a scrape also contains the {@code coredns_forward_*} metrics, which CoreDNS has
+ * replaced but dashboards still query.
+ */
 class LegacyForwardMetricsTest {
     @Test
     void derivesForwardMetricsFromProxyMetrics() {

@@ -21,6 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 
+/**
+ * Tests how rewrite rules change responses, and how invalid rules are reported. Only {@code exact}
+ * rules and {@code answer auto} restore the original name. {@code answer name} rewrites owner
+ * names, and {@code answer value} rewrites targets.
+ */
 class RewritePluginTest {
     /** Sends a query through the rules to a stub that answers with {@code NAME CNAME host.NAME}. */
     private static Reply resolve(String rules, String name) {

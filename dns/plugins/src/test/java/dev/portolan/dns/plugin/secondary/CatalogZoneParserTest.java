@@ -13,6 +13,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
+/**
+ * Tests which zones a catalog zone (RFC 9432) lists. Only version 2 is supported, and only PTR
+ * records directly below {@code zones} count.
+ */
 class CatalogZoneParserTest {
     @ParameterizedTest
     @CsvSource({

@@ -34,7 +34,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Compares the rcode and answer count of responses with and without {@code strict}. */
+/**
+ * Compares the rcode and answer count of responses with and without the {@code strict} directive.
+ * By default the plugins copy CoreDNS, even where it departs from the RFCs. With {@code strict}, a
+ * name exists for all types or for none, empty non-terminals exist, and port names need underscores
+ * and have only SRV records.
+ */
 class StrictTest {
     @TempDir private Path directory;
 

@@ -87,6 +87,10 @@ class TraceIT {
         assertThat(spans.get("whoami").parentId()).isEqualTo(spans.get("minimal").id());
     }
 
+    /**
+     * A query that would block the I/O thread is aborted with a signal and run again on a virtual
+     * thread. The aborted attempt must neither count towards sampling nor export a span.
+     */
     @Test
     void samplingCountsRetriedQueryOnce() throws Exception {
         PluginUnderTest trace =

@@ -15,6 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.HexFormat;
 
+/**
+ * Tests that the {@code tsig} plugin rejects input that could bypass verification: a second
+ * directive in the server block, and a TSIG record without data.
+ */
 class TsigPluginTest {
     @Test
     void secondDirectiveCannotLiftARequirement() {
