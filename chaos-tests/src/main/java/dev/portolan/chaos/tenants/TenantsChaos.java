@@ -4,8 +4,6 @@ import dev.portolan.chaos.control.DirectoryTrees;
 import dev.portolan.chaos.control.GitCommit;
 import dev.portolan.chaos.fuzz.TsvFile;
 
-import io.kubernetes.client.proto.Runtime;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

@@ -19,8 +19,7 @@ import java.util.function.BiConsumer;
  */
 record MemberKubeconfig(String server, MemberCredentials credentials) {
     private static final String USE_A_TOKEN =
-            ": put the token of a ServiceAccount there, or client-certificate-data and"
-                    + " client-key-data";
+            ": use a ServiceAccount token, or client-certificate-data and" + " client-key-data";
 
     /**
      * Reads a kubeconfig in YAML or JSON.
@@ -97,8 +96,8 @@ record MemberKubeconfig(String server, MemberCredentials credentials) {
                     "would send the credentials to any server: set certificate-authority-data");
         }
         refuse(cluster, "proxy-url", "is not supported: members are reached directly");
-        refuse(user, "exec", "names a program of another machine" + USE_A_TOKEN);
-        refuse(user, "auth-provider", "names a login of another machine" + USE_A_TOKEN);
+        refuse(user, "exec", "is not supported" + USE_A_TOKEN);
+        refuse(user, "auth-provider", "is not supported" + USE_A_TOKEN);
         for (String field : List.of("as", "as-uid", "as-groups", "as-user-extra")) {
             refuse(user, field, "is not supported: use the impersonated user's own credentials");
         }
@@ -141,7 +140,7 @@ record MemberKubeconfig(String server, MemberCredentials credentials) {
             refuse(
                     section,
                     fileField,
-                    "names a file of another machine: put its content into "
+                    "refers to a file, which is not supported: put its content into "
                             + field
                             + "; kubectl config view --raw --flatten does so for certificates");
         }

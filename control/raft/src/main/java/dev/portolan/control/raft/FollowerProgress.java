@@ -190,4 +190,16 @@ final class FollowerProgress {
         }
         return hasCaughtUp && now - lastContactAt < electionTimeoutNanos;
     }
+
+    /**
+     * Compares by append latency. A follower without contact after {@code silentSince} is slower
+     * than any other.
+     */
+    boolean isFasterThan(FollowerProgress other, long silentSince) {
+        boolean isSilent = silentSince - lastContactAt >= 0;
+        boolean isOtherSilent = silentSince - other.lastContactAt >= 0;
+        return isSilent == isOtherSilent
+                ? appendLatencyNanos() < other.appendLatencyNanos()
+                : isOtherSilent;
+    }
 }

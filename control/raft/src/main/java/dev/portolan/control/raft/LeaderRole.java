@@ -324,9 +324,11 @@ final class LeaderRole {
         if (!canConfirmRead(follower)) {
             return false;
         }
+        long silentSince = now - 2 * heartbeatIntervalNanos;
         long fasterVoters =
                 followers.values().stream()
-                        .filter(peer -> peer.member.isVoter() && isFaster(peer, follower, now))
+                        .filter(peer ->
+                                peer.member.isVoter() && peer.isFasterThan(follower, silentSince))
                         .count();
         return now - readStartedAt >= READ_BROADCAST_DELAY_NANOS
                 || fasterVoters < memberships.latest().quorumSize() - 1;
@@ -338,17 +340,6 @@ final class LeaderRole {
      */
     private boolean canConfirmRead(FollowerProgress follower) {
         return follower.member.isVoter() && follower.sentSequence <= readSequence;
-    }
-
-    /**
-     * Compares two followers by append latency. A follower that has been silent for two heartbeat
-     * intervals is slower than any that has not.
-     */
-    private boolean isFaster(FollowerProgress first, FollowerProgress second, long now) {
-        boolean isInactive = now - first.lastContactAt >= 2 * heartbeatIntervalNanos;
-        return isInactive == now - second.lastContactAt >= 2 * heartbeatIntervalNanos
-                ? first.appendLatencyNanos() < second.appendLatencyNanos()
-                : !isInactive;
     }
 
     private void replicateTo(
