@@ -1,25 +1,27 @@
 package dev.portolan.scheduler;
 
 import static dev.portolan.model.fixture.FleetFixture.aFleet;
-import static dev.portolan.model.fixture.MemberClusterFixture.TRANSITION_TIME;
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
+import static dev.portolan.scheduler.SpreadFixture.clusterFitting;
+import static dev.portolan.scheduler.SpreadFixture.decide;
+import static dev.portolan.scheduler.SpreadFixture.reason;
+import static dev.portolan.scheduler.SpreadFixture.shares;
+import static dev.portolan.scheduler.SpreadFixture.threeRegions;
+import static dev.portolan.scheduler.SpreadFixture.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.fixture.FleetFixture;
-import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.fixture.PolicyFixture;
-import dev.portolan.model.fixture.WorkloadFixture;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule.Division;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Tests spread rules, cluster groups (sets of clusters that fill in order) and per-cluster replica
@@ -30,40 +32,6 @@ import java.util.TreeMap;
  * takes a minimum and a maximum. A value of 0 means no limit.
  */
 final class SpreadTest {
-    private final Scheduler scheduler = Scheduler.standard();
-
-    /** Returns a cluster with capacity for the given number of one-core pods. */
-    private static MemberClusterFixture clusterFitting(
-            int pods, String name, String region, String... zones) {
-        return aCluster(name).withCores(pods).inRegion("cloud", region, zones);
-    }
-
-    private static WorkloadFixture web(int replicas) {
-        return aDeployment("web").withReplicas(replicas).requesting("1", "1Gi");
-    }
-
-    private Plan decide(FleetFixture fleet, WorkloadFixture workload, PolicyFixture policy) {
-        return scheduler.decide(fleet.build(), workload.requestWith(policy), TRANSITION_TIME);
-    }
-
-    private Map<String, Integer> shares(
-            FleetFixture fleet, WorkloadFixture workload, PolicyFixture policy) {
-        Map<String, Integer> shares = new TreeMap<>();
-        decide(fleet, workload, policy)
-                .clusters()
-                .forEach(share -> shares.put(share.cluster().value(), share.replicas()));
-        return shares;
-    }
-
-    private static FleetFixture threeRegions() {
-        return aFleet(
-                clusterFitting(8, "a1", "a"),
-                clusterFitting(8, "a2", "a"),
-                clusterFitting(8, "b1", "b"),
-                clusterFitting(8, "b2", "b"),
-                clusterFitting(8, "c1", "c"));
-    }
-
     @Test
     void spreadsOverRegionsThenOverTheClustersOfEach() {
         assertThat(
@@ -380,15 +348,6 @@ final class SpreadTest {
                                 web(9),
                                 aPolicy("p").dividing(Division.Even).withClusterGroup("x", "a")))
                 .startsWith("in none of the clusterGroups of PlacementPolicy shop/p; 2 fit");
-    }
-
-    private String reason(
-            String cluster, FleetFixture fleet, WorkloadFixture workload, PolicyFixture policy) {
-        return decide(fleet, workload, policy).verdicts().stream()
-                .filter(verdict -> verdict.cluster().value().equals(cluster))
-                .findFirst()
-                .orElseThrow()
-                .reason();
     }
 
     @Test

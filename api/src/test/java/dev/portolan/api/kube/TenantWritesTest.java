@@ -1,5 +1,11 @@
 package dev.portolan.api.kube;
 
+import static dev.portolan.api.kube.TenantManifests.annotation;
+import static dev.portolan.api.kube.TenantManifests.application;
+import static dev.portolan.api.kube.TenantManifests.binding;
+import static dev.portolan.api.kube.TenantManifests.placeRole;
+import static dev.portolan.api.kube.TenantManifests.policy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.security.UserIdentity;
@@ -354,15 +360,6 @@ final class TenantWritesTest {
         expect(201, "root", "POST", BINDINGS, binding(user, "place-" + user));
     }
 
-    private static String placeRole(String name, String clusters) {
-        return
-"""
-{'metadata':{'name':'%s'},'rules':[{'verbs':['place'],'apiGroups':['portolan.dev'],
- 'resources':['memberclusters'],'resourceNames':['%s']}]}
-"""
-                .formatted(name, clusters.replace(" ", "','"));
-    }
-
     private void grant(String user, String verb, String resource, String bindings) {
         expect(
                 201,
@@ -382,30 +379,5 @@ final class TenantWritesTest {
                 .as("%s %s: %s", method, path, response.text("message"))
                 .isEqualTo(code);
         return response;
-    }
-
-    private static String binding(String user, String role) {
-        return """
-        {'metadata':{'name':'%1$s-%2$s'},'subjects':[{'kind':'User','name':'%1$s'}],
-         'roleRef':{'apiGroup':'rbac.authorization.k8s.io','kind':'ClusterRole','name':'%2$s'}}
-        """
-                .formatted(user, role);
-    }
-
-    private static String policy(String apiVersion, String kind, String extraFields) {
-        return "{'metadata':{'name':'p'},'spec':{'resourceSelectors':[{'apiVersion':'%s','kind':'%s'}]}%s}"
-                .formatted(apiVersion, kind, extraFields);
-    }
-
-    private static String application(String name) {
-        return """
-        {'metadata':{'name':'%s'},'spec':{'policyRef':'p',
-         'workload':{'apiVersion':'apps/v1','kind':'StatefulSet','name':'db'}}}
-        """
-                .formatted(name);
-    }
-
-    private static String annotation(String name) {
-        return "{'metadata':{'annotations':{'portolan.dev/" + name + "':'now'}}}";
     }
 }

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,14 +46,7 @@ import java.util.TreeMap;
  * member's report of a service. A stored ServiceExport exports the service from every member that
  * has it, and {@code exportedAt} in a report exports it from that member alone.
  */
-class CatalogBuilderTest {
-    private static final ServiceName CART = ServiceName.of("boutique", "cart");
-    private static final ClientLocation IN_FRA =
-            new ClientLocation.InMember(new ClusterName("fra"));
-
-    private CatalogBuilder builder = new CatalogBuilder();
-    private long revision;
-
+class CatalogBuilderTest extends CatalogBuilderFixture {
     @Test
     void aStartTimeInTheFutureDoesNotFreezeOtherMembers() {
         builder = new CatalogBuilder(new SlowStart(Duration.ofSeconds(90)));
@@ -377,33 +369,5 @@ class CatalogBuilderTest {
         assertThat(reverseLookupMembers("10.1.0.1"))
                 .as("fra lost its only port")
                 .containsExactly("ams", "dub");
-    }
-
-    private List<String> reverseLookupMembers(String address) {
-        return build()
-                .reverseLookup(
-                        InetAddress.ofLiteral(address).getAddress(), ClientLocation.anywhere())
-                .stream()
-                .map(ptrTarget -> ptrTarget.member().value())
-                .toList();
-    }
-
-    private ServiceCatalog build() {
-        return builder.build(new Revision(revision));
-    }
-
-    private void put(ResourceType type, String json) {
-        Document content = Document.parse(json);
-        revision++;
-        builder.put(
-                new StoredObject(
-                        new ResourceKey(type, content.namespace(), content.name()),
-                        new Revision(revision),
-                        new Revision(revision),
-                        content));
-    }
-
-    private static ResourceKey key(ResourceType type, String name) {
-        return new ResourceKey(type, CART.namespace(), name);
     }
 }

@@ -10,7 +10,6 @@ import static dev.portolan.members.MemberTestManifests.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.ManagedMetadata;
-import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -19,7 +18,6 @@ import dev.portolan.model.resource.StoredObject;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -29,23 +27,7 @@ import java.util.Set;
  * of replicas assigned to a member. A copy that is no longer placed on {@code fra} is deleted,
  * unless that could lose data, a Job's result or ready replicas.
  */
-class ApplyPlannerTest {
-    private static final ClusterName FRA = new ClusterName("fra");
-    private static final ClusterName LON = new ClusterName("lon");
-    private static final ResourceKey WEB = key(ResourceType.DEPLOYMENTS, "web");
-    private static final ResourceKey SETTINGS = key(ResourceType.CONFIG_MAPS, "settings");
-
-    private final ApplyPlanner planner = new ApplyPlanner(FEDERATION);
-    private final Map<ResourceKey, DesiredObject> desiredObjects = new HashMap<>();
-    private final Map<ResourceKey, Document> liveObjects = new HashMap<>();
-    private final Map<ResourceKey, Document> derived = new HashMap<>();
-    private final Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts =
-            new HashMap<>();
-    private final Map<ResourceKey, String> autoscalers = new HashMap<>();
-    private final Map<Namespace, StoredObject> namespaces = new HashMap<>();
-    private boolean templatesExist;
-    private NamespaceHolds holds = NamespaceHolds.NONE;
-
+class ApplyPlannerTest extends ApplyPlannerFixture {
     @Test
     void renderFailureKeepsCopyAndDoesNotBlockOtherObjects() {
         Document broken =
@@ -358,48 +340,5 @@ class ApplyPlannerTest {
         assertThat(plan().deletes()).isEmpty();
         place(ResourceType.JOBS, job("False"), 1, FRA);
         assertThat(plan().deletes()).containsExactly(jobKey);
-    }
-
-    private static Document job(String complete) {
-        return json(
-                """
-                {'kind': 'Job', 'metadata': {'namespace': 'shop', 'name': 'sum'},
-                 'status': {'conditions': [{'type': 'Complete', 'status': '%s'}]}}
-                """
-                        .formatted(complete));
-    }
-
-    private Document render(ResourceKey key, int replicas) {
-        return desiredObjects.get(key).render(new StorageClassMap(Map.of()), replicas, FEDERATION);
-    }
-
-    /** Assigns all replicas of a template at revision 5 to one member. */
-    private void place(ResourceType type, Document template, int replicas, ClusterName member) {
-        DesiredObject desired =
-                new DesiredObject(stored(type, template, 5), replicas, Map.of(member, replicas));
-        desiredObjects.put(desired.key(), desired);
-    }
-
-    private ApplyContext context() {
-        DesiredState desiredState =
-                new DesiredState(desiredObjects, _ -> templatesExist, namespaces, holds);
-        Set<ResourceType> synced = desiredState.types();
-        return new ApplyContext(
-                FRA,
-                Map.of(),
-                desiredState,
-                derived,
-                liveObjects,
-                replicaCounts,
-                new MemberFacts(synced, Map.of(), autoscalers, Map.of(), Map.of()),
-                false);
-    }
-
-    private ApplyPlan plan() {
-        return planner.plan(context(), Map.of());
-    }
-
-    private static ResourceKey key(ResourceType type, String name) {
-        return new ResourceKey(type, Namespace.of("shop"), name);
     }
 }

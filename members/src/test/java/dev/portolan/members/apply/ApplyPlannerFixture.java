@@ -1,0 +1,78 @@
+package dev.portolan.members.apply;
+
+import static dev.portolan.members.MemberTestManifests.FEDERATION;
+import static dev.portolan.members.MemberTestManifests.json;
+import static dev.portolan.members.MemberTestManifests.stored;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** The desired and live state from which tests plan for the member {@code fra}. */
+abstract class ApplyPlannerFixture {
+    static final ClusterName FRA = new ClusterName("fra");
+    static final ClusterName LON = new ClusterName("lon");
+    static final ResourceKey WEB = key(ResourceType.DEPLOYMENTS, "web");
+    static final ResourceKey SETTINGS = key(ResourceType.CONFIG_MAPS, "settings");
+
+    final ApplyPlanner planner = new ApplyPlanner(FEDERATION);
+    final Map<ResourceKey, DesiredObject> desiredObjects = new HashMap<>();
+    final Map<ResourceKey, Document> liveObjects = new HashMap<>();
+    final Map<ResourceKey, Document> derived = new HashMap<>();
+    final Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts =
+            new HashMap<>();
+    final Map<ResourceKey, String> autoscalers = new HashMap<>();
+    final Map<Namespace, StoredObject> namespaces = new HashMap<>();
+    boolean templatesExist;
+    NamespaceHolds holds = NamespaceHolds.NONE;
+
+    static Document job(String complete) {
+        return json(
+                """
+                {'kind': 'Job', 'metadata': {'namespace': 'shop', 'name': 'sum'},
+                 'status': {'conditions': [{'type': 'Complete', 'status': '%s'}]}}
+                """
+                        .formatted(complete));
+    }
+
+    Document render(ResourceKey key, int replicas) {
+        return desiredObjects.get(key).render(new StorageClassMap(Map.of()), replicas, FEDERATION);
+    }
+
+    /** Assigns all replicas of a template at revision 5 to one member. */
+    void place(ResourceType type, Document template, int replicas, ClusterName member) {
+        DesiredObject desired =
+                new DesiredObject(stored(type, template, 5), replicas, Map.of(member, replicas));
+        desiredObjects.put(desired.key(), desired);
+    }
+
+    ApplyContext context() {
+        DesiredState desiredState =
+                new DesiredState(desiredObjects, _ -> templatesExist, namespaces, holds);
+        Set<ResourceType> synced = desiredState.types();
+        return new ApplyContext(
+                FRA,
+                Map.of(),
+                desiredState,
+                derived,
+                liveObjects,
+                replicaCounts,
+                new MemberFacts(synced, Map.of(), autoscalers, Map.of(), Map.of()),
+                false);
+    }
+
+    ApplyPlan plan() {
+        return planner.plan(context(), Map.of());
+    }
+
+    static ResourceKey key(ResourceType type, String name) {
+        return new ResourceKey(type, Namespace.of("shop"), name);
+    }
+}
