@@ -6,7 +6,7 @@ import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -125,7 +125,7 @@ final class ClusterBootstrapBenchmark {
         }
         try (ControlClient client =
                 new ControlClient(
-                        Kubeconfig.parse(kubeconfig.toString(), Files.readString(kubeconfig)))) {
+                        UserKubeconfig.parse(kubeconfig.toString(), Files.readString(kubeconfig)))) {
             ControlClient.Answer response =
                     client.send(
                             "POST",

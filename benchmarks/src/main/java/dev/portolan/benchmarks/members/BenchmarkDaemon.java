@@ -5,7 +5,7 @@ import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ record BenchmarkDaemon(ChildProcess process, ControlClient api) implements AutoC
                                     .filter(file -> file.toFile().length() > 0);
                         });
         return new BenchmarkDaemon(
-                process, new ControlClient(Kubeconfig.find(kubeconfig.toString(), Map.of())));
+                process, new ControlClient(UserKubeconfig.find(kubeconfig.toString(), Map.of())));
     }
 
     void create(String collection, String json) {

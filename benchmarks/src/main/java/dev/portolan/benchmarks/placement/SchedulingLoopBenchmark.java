@@ -11,6 +11,7 @@ import dev.portolan.api.listener.ServingEndpoint;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
+import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.benchmarks.BenchmarkPoller;
 import dev.portolan.benchmarks.LoadGenerator;
@@ -20,7 +21,7 @@ import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.LocalControlCluster;
 import dev.portolan.control.raft.peer.PeerIdentity;
 import dev.portolan.daemon.client.GrpcCaller;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.fixture.MemberClusterFixture;
@@ -305,14 +306,14 @@ final class SchedulingLoopBenchmark implements AutoCloseable {
                         node.cluster(),
                         node.backupSource(),
                         () -> true)) {
-            Kubeconfig kubeconfig =
-                    Kubeconfig.parse(
+            UserKubeconfig kubeconfig =
+                    UserKubeconfig.parse(
                             "bench",
-                            new dev.portolan.api.security.Kubeconfig(
+                            new Kubeconfig(
                                             "bench",
                                             "https://127.0.0.1:" + server.port(),
                                             authority.certificatePem(),
-                                            new dev.portolan.api.security.Kubeconfig.Token("bench"))
+                                            new Kubeconfig.Token("bench"))
                                     .toYaml());
             try (GrpcCaller caller = new GrpcCaller(kubeconfig, server.port())) {
                 return LoadGenerator.measureThroughput(

@@ -14,7 +14,7 @@ public final class BackupClient implements AutoCloseable {
     /**
      * @param port the gRPC port on the host of the kubeconfig's server
      */
-    public BackupClient(Kubeconfig kubeconfig, int port) {
+    public BackupClient(UserKubeconfig kubeconfig, int port) {
         this.caller = new GrpcCaller(kubeconfig, port);
     }
 

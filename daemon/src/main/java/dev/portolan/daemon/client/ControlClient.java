@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
  * threads.
  */
 public final class ControlClient implements AutoCloseable {
-    private final Kubeconfig kubeconfig;
+    private final UserKubeconfig kubeconfig;
     private final KubeconfigTransport http;
 
-    public ControlClient(Kubeconfig kubeconfig) {
+    public ControlClient(UserKubeconfig kubeconfig) {
         this.kubeconfig = kubeconfig;
         this.http = new KubeconfigTransport(kubeconfig);
     }

@@ -24,7 +24,7 @@ public final class GrpcCaller implements AutoCloseable {
     /**
      * @param port the gRPC port on the host of the kubeconfig's server
      */
-    public GrpcCaller(Kubeconfig kubeconfig, int port) {
+    public GrpcCaller(UserKubeconfig kubeconfig, int port) {
         this.user = kubeconfig.user();
         this.transport = new KubeconfigTransport(kubeconfig);
         this.server = SocketAddress.inetSocketAddress(port, kubeconfig.server().getHost());

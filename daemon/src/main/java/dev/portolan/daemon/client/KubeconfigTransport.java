@@ -27,7 +27,7 @@ final class KubeconfigTransport implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
     static final String USER_AGENT = "portolan";
 
-    private final Kubeconfig kubeconfig;
+    private final UserKubeconfig kubeconfig;
     private final Vertx vertx =
             Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setUseDaemonThread(true));
     private final Context context = vertx.getOrCreateContext();
@@ -36,7 +36,7 @@ final class KubeconfigTransport implements AutoCloseable {
     private @Nullable Vertx5HttpClient<?> client;
     private Optional<IssuedCertificate> certificate = Optional.empty();
 
-    KubeconfigTransport(Kubeconfig kubeconfig) {
+    KubeconfigTransport(UserKubeconfig kubeconfig) {
         this.kubeconfig = kubeconfig;
     }
 

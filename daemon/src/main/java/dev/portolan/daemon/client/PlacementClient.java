@@ -22,7 +22,7 @@ public final class PlacementClient implements AutoCloseable {
     /**
      * @param port the gRPC port on the host of the kubeconfig's server
      */
-    public PlacementClient(Kubeconfig kubeconfig, int port) {
+    public PlacementClient(UserKubeconfig kubeconfig, int port) {
         this.caller = new GrpcCaller(kubeconfig, port);
     }
 

@@ -1,7 +1,7 @@
 package dev.portolan.daemon.cluster;
 
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.dns.kubernetes.ApiServerAccess;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.model.net.TlsIdentity;
@@ -102,7 +102,7 @@ final class InformerClientFactory {
 
     private KubernetesClientSettings kubeconfig(ApiServerAccess.KubeconfigFile file) {
         try {
-            return Kubeconfig.find(file.path().toString(), file.context(), environment)
+            return UserKubeconfig.find(file.path().toString(), file.context(), environment)
                     .clientSettings();
         } catch (ClientException e) {
             throw new IllegalArgumentException(e.getMessage(), e);

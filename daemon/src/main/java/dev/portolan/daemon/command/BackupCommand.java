@@ -8,7 +8,7 @@ import dev.portolan.control.store.backup.BackupFile;
 import dev.portolan.control.store.backup.BackupMetadata;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ControlNodeLayout;
 
 import picocli.CommandLine.Command;
@@ -112,7 +112,7 @@ public final class BackupCommand {
         }
 
         private void download(OutputStream target) throws IOException {
-            Kubeconfig config = server.kubeconfig();
+            UserKubeconfig config = server.kubeconfig();
             DownloadProgress progress =
                     new DownloadProgress(spec.commandLine().getErr(), System::nanoTime);
             try (BackupClient client = new BackupClient(config, server.grpcPort())) {

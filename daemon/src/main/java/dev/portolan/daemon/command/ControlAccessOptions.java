@@ -1,6 +1,6 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -37,8 +37,8 @@ final class ControlAccessOptions {
      *
      * @throws dev.portolan.daemon.client.ClientException if it is missing or unreadable
      */
-    Kubeconfig kubeconfig() {
-        return Kubeconfig.find(kubeconfig, context, System.getenv());
+    UserKubeconfig kubeconfig() {
+        return UserKubeconfig.find(kubeconfig, context, System.getenv());
     }
 
     /** Returns the port of the gRPC API. The host is that of the kubeconfig's server. */

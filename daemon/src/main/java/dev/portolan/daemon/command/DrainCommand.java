@@ -2,8 +2,8 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.grpc.v1.DrainRequest;
 import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.client.UserKubeconfig;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,7 +46,7 @@ public final class DrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        Kubeconfig config = server.kubeconfig();
+        UserKubeconfig config = server.kubeconfig();
         try (PlacementClient placementClient = new PlacementClient(config, server.grpcPort())) {
             var _ =
                     placementClient.drain(

@@ -2,8 +2,8 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.report.DecisionDetails;
 import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.placement.Placement;
@@ -65,7 +65,7 @@ public final class ExplainCommand implements Callable<Integer> {
             throw new ClientException(
                     "\"" + workload + "\" is not KIND/NAME, for example deployment/frontend");
         }
-        Kubeconfig config = server.kubeconfig();
+        UserKubeconfig config = server.kubeconfig();
         Namespace workloadNamespace =
                 Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
         try (ControlClient client = new ControlClient(config)) {
@@ -106,7 +106,7 @@ public final class ExplainCommand implements Callable<Integer> {
      * Builds the report. If the gRPC API cannot supply every cluster's scores, falls back to those
      * stored in the Placement.
      */
-    private String report(Kubeconfig config, Placement placement) throws InterruptedException {
+    private String report(UserKubeconfig config, Placement placement) throws InterruptedException {
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
             Optional<DecisionDetails> original =
                     DecisionDetails.fetchOriginal(client, placement, new Revision(revision));

@@ -2,7 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.join.ClusterClient;
 import dev.portolan.daemon.join.JoinOptions;
 import dev.portolan.daemon.join.MemberJoin;
@@ -78,7 +78,7 @@ public final class JoinCommand implements Callable<Integer> {
             throw new ClientException("--output and --only need --dry-run");
         }
         PrintWriter out = spec.commandLine().getOut();
-        Kubeconfig config = server.kubeconfig();
+        UserKubeconfig config = server.kubeconfig();
         try (var control = new ControlClient(config);
                 ClusterClient cluster =
                         access.open(name)

@@ -8,7 +8,7 @@ import dev.portolan.api.grpc.v1.RemoveNodeRequest;
 import dev.portolan.api.grpc.v1.TransferLeadershipRequest;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.GrpcCaller;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.net.HostPort;
 
 import io.vertx.grpc.common.ServiceMethod;
@@ -50,7 +50,7 @@ public final class NodesCommand implements Callable<Integer> {
     }
 
     private <Q, A> A callServer(ServiceMethod<A, Q> method, Q request) throws InterruptedException {
-        Kubeconfig config = server.kubeconfig();
+        UserKubeconfig config = server.kubeconfig();
         try (GrpcCaller caller = new GrpcCaller(config, server.grpcPort())) {
             return caller.call(method, request);
         }

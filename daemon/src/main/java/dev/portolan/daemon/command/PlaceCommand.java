@@ -2,8 +2,8 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementDecision;
-import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.report.DecisionDetails;
 import dev.portolan.daemon.report.ExplainReport;
 
@@ -52,7 +52,7 @@ public final class PlaceCommand implements Callable<Integer> {
                         .setDryRun(dryRun)
                         .setAllVerdicts(true)
                         .build();
-        Kubeconfig config = server.kubeconfig();
+        UserKubeconfig config = server.kubeconfig();
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
             print(client.place(request).getDecision());
         }

@@ -3,8 +3,8 @@ package dev.portolan.daemon.command;
 import dev.portolan.api.grpc.v1.ProposedMove;
 import dev.portolan.api.grpc.v1.RebalanceRequest;
 import dev.portolan.api.grpc.v1.RebalanceResponse;
-import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.report.ExplainReport;
 
 import picocli.CommandLine.Command;
@@ -49,7 +49,7 @@ public final class RebalanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Kubeconfig config = server.kubeconfig();
+        UserKubeconfig config = server.kubeconfig();
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
             RebalanceResponse response =
                     client.rebalance(

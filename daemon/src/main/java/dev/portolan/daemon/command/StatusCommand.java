@@ -5,7 +5,7 @@ import dev.portolan.api.grpc.v1.NodeServiceGrpcClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.GrpcCaller;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.join.MemberRegistry;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.Placement;
@@ -32,7 +32,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Kubeconfig config = server.kubeconfig();
+        UserKubeconfig config = server.kubeconfig();
         try (var control = new ControlClient(config)) {
             List<MemberCluster> members = new MemberRegistry(control).members();
             List<Placement> placements =
@@ -52,7 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
      * Summarises the control nodes. A failure is shown inline, so a user without permission to list
      * them still gets the rest of the report.
      */
-    private String controlNodes(Kubeconfig config) throws InterruptedException {
+    private String controlNodes(UserKubeconfig config) throws InterruptedException {
         try (var caller = new GrpcCaller(config, server.grpcPort())) {
             return NodesReport.oneLine(
                     caller.call(

@@ -7,8 +7,8 @@ import dev.portolan.api.grpc.v1.WhatIfRequest;
 import dev.portolan.api.grpc.v1.WhatIfResponse;
 import dev.portolan.api.grpc.v1.WorkloadReference;
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.report.DecisionDetails;
 import dev.portolan.daemon.report.ExplainReport;
 
@@ -109,7 +109,7 @@ public final class WhatIfCommand {
             throw new ClientException(
                     "\"" + workload + "\" is not KIND/NAME, for example Deployment/cart");
         }
-        Kubeconfig config = server.kubeconfig();
+        UserKubeconfig config = server.kubeconfig();
         return simulate(
                 List.of(
                         Supposition.newBuilder()
@@ -132,7 +132,7 @@ public final class WhatIfCommand {
     }
 
     private int simulate(List<Supposition> changes) throws InterruptedException {
-        Kubeconfig config = server.kubeconfig();
+        UserKubeconfig config = server.kubeconfig();
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
             WhatIfResponse response =
                     client.whatIf(WhatIfRequest.newBuilder().addAllSuppositions(changes).build());

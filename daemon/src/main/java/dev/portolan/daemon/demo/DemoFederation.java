@@ -5,6 +5,7 @@ import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;
@@ -146,7 +147,7 @@ public final class DemoFederation implements AutoCloseable {
                         firstNode.authority().certificatePem(),
                         new Kubeconfig.Token(token));
         kubeconfig.write(files.kubeconfig());
-        var access = dev.portolan.daemon.client.Kubeconfig.parse("kubeconfig", kubeconfig.toYaml());
+        var access = UserKubeconfig.parse("kubeconfig", kubeconfig.toYaml());
         this.client = lifecycle.add("client", new ControlClient(access));
         this.placementClient =
                 lifecycle.add("placing", new PlacementClient(access, firstNode.grpc().port()));

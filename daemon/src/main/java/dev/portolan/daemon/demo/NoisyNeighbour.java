@@ -1,8 +1,8 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.simulator.SimulatedCluster;
@@ -56,6 +56,6 @@ final class NoisyNeighbour {
 
     private static ControlClient client(SimulatedCluster member) {
         return new ControlClient(
-                Kubeconfig.parse(member.name().value(), member.kubeconfig().toYaml()));
+                UserKubeconfig.parse(member.name().value(), member.kubeconfig().toYaml()));
     }
 }

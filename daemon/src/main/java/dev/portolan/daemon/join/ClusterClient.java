@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.members.apply.ResourceTypeResolver;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberAccess;
@@ -62,7 +62,7 @@ public final class ClusterClient implements AutoCloseable {
         if (!Files.isReadable(file)) {
             throw new ClientException("--member-kubeconfig: cannot read " + file);
         }
-        Kubeconfig config = Kubeconfig.find(file.toString(), context.orElse(""), System.getenv());
+        UserKubeconfig config = UserKubeconfig.find(file.toString(), context.orElse(""), System.getenv());
         KubernetesClientSettings settings = config.clientSettings();
         return new ClusterClient(name, config.serverName(), clients -> clients.open(settings));
     }

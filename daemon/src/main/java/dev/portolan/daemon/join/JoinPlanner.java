@@ -3,7 +3,7 @@ package dev.portolan.daemon.join;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
@@ -125,7 +125,7 @@ final class JoinPlanner {
                 .isPresent();
     }
 
-    MemberInstallation installation(Kubeconfig control) {
+    MemberInstallation installation(UserKubeconfig control) {
         Optional<MemberInstallation> addresses =
                 previousInstallation().filter(_ -> options.controlAddresses.isEmpty());
         List<URI> nodes =

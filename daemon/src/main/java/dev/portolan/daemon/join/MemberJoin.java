@@ -3,7 +3,7 @@ package dev.portolan.daemon.join;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberToken;
 import dev.portolan.members.connect.SecretData;
@@ -47,7 +47,7 @@ public final class MemberJoin {
      */
     public MemberJoin(
             MemberRegistry registry,
-            Kubeconfig control,
+            UserKubeconfig control,
             ClusterClient cluster,
             JoinOptions options) {
         this.registry = registry;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.client.GrpcCaller;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.resolver.RemoteCatalogSource;
 import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
@@ -103,7 +103,7 @@ final class DnsCommandIT {
     private RemoteCatalogSource remoteCatalog(Path kubeconfig, int port) {
         return new RemoteCatalogSource(
                 CompletableFuture.completedFuture(
-                        new GrpcCaller(Kubeconfig.find(kubeconfig.toString(), Map.of()), port)),
+                        new GrpcCaller(UserKubeconfig.find(kubeconfig.toString(), Map.of()), port)),
                 CatalogCacheFile.open(directory.resolve("state")));
     }
 

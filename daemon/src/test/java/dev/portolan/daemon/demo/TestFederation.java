@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;
@@ -299,7 +300,7 @@ public final class TestFederation implements AutoCloseable {
 
     private static ControlClient client(PortolanNode node, String token) {
         return new ControlClient(
-                dev.portolan.daemon.client.Kubeconfig.parse(
+                UserKubeconfig.parse(
                         "kubeconfig", kubeconfig(node, token).toYaml()));
     }
 

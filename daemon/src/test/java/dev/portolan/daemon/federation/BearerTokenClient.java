@@ -2,7 +2,7 @@ package dev.portolan.daemon.federation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Sends requests with any bearer token. Single quotes in a body stand for double quotes. */
 record BearerTokenClient(HttpClient http, URI server) {
-    static BearerTokenClient open(Kubeconfig access, ComponentLifecycle lifecycle) {
+    static BearerTokenClient open(UserKubeconfig access, ComponentLifecycle lifecycle) {
         var tls = Pem.sslContextTrusting("the authority", access.authority().orElseThrow());
         return new BearerTokenClient(
                 lifecycle.add("http", HttpClient.newBuilder().sslContext(tls).build()),

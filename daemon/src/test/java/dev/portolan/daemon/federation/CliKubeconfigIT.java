@@ -12,7 +12,7 @@ import dev.portolan.api.security.IssuedCertificate;
 import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.members.connect.MemberAccess;
@@ -215,7 +215,7 @@ class CliKubeconfigIT {
         assertThat(usernameViaGrpc(file)).startsWith(expected);
         assertThat(
                         asMember(clients ->
-                                clients.open(Kubeconfig.find(file, Map.of()).clientSettings())))
+                                clients.open(UserKubeconfig.find(file, Map.of()).clientSettings())))
                 .startsWith(expected);
     }
 
@@ -265,8 +265,8 @@ class CliKubeconfigIT {
     void runsThePluginAgainAfterARefusalAndPresentsItsNewCertificate() throws Exception {
         writeExecCredential("changing.json", Map.of("token", "revoked"));
         String file = writeKubeconfig("$OWN", "exec: {$EXEC, args: [changing]}");
-        try (var http = new ControlClient(Kubeconfig.find(file, Map.of()));
-                var grpc = new BackupClient(Kubeconfig.find(file, Map.of()), node.grpc().port())) {
+        try (var http = new ControlClient(UserKubeconfig.find(file, Map.of()));
+                var grpc = new BackupClient(UserKubeconfig.find(file, Map.of()), node.grpc().port())) {
             assertThat(http.send("POST", REVIEWS_PATH, "application/json", REVIEW).status())
                     .isEqualTo(401);
             assertThatThrownBy(() -> grpc.write(OutputStream.nullOutputStream(), _ -> {}))
@@ -318,7 +318,7 @@ class CliKubeconfigIT {
                 .isEqualTo("/clusters/one" + REVIEWS_PATH + " null u7")
                 .isEqualTo(
                         asMember(clients ->
-                                clients.open(Kubeconfig.find(file, Map.of()).clientSettings())))
+                                clients.open(UserKubeconfig.find(file, Map.of()).clientSettings())))
                 .isEqualTo(usernameViaKubectl(file, ""));
     }
 
@@ -352,7 +352,7 @@ class CliKubeconfigIT {
 
     private static String usernameViaHttp(String files, String context) {
         try (var client =
-                new ControlClient(Kubeconfig.find("", context, Map.of("KUBECONFIG", files)))) {
+                new ControlClient(UserKubeconfig.find("", context, Map.of("KUBECONFIG", files)))) {
             return client.send("POST", REVIEWS_PATH, "application/json", REVIEW)
                     .body()
                     .text("status", "userInfo", "username");
@@ -377,7 +377,7 @@ class CliKubeconfigIT {
 
     /** Requests a backup and returns the authorization error, which starts with the user name. */
     private static String usernameViaGrpc(String file) throws Exception {
-        try (var client = new BackupClient(Kubeconfig.find(file, Map.of()), node.grpc().port())) {
+        try (var client = new BackupClient(UserKubeconfig.find(file, Map.of()), node.grpc().port())) {
             client.write(OutputStream.nullOutputStream(), _ -> {});
             return "an administrator";
         } catch (ClientException | PemException e) {

@@ -8,6 +8,7 @@ import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.client.GrpcCaller;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 
@@ -108,7 +109,7 @@ record ConfiguredNode(PortolanNode node, Path directory) {
 
     GrpcCaller grpcCaller() {
         return new GrpcCaller(
-                dev.portolan.daemon.client.Kubeconfig.find(kubeconfig().toString(), Map.of()),
+                UserKubeconfig.find(kubeconfig().toString(), Map.of()),
                 node.grpc().port());
     }
 

@@ -12,8 +12,8 @@ import dev.portolan.api.security.PrivateFiles;
 import dev.portolan.control.store.encryption.EncryptionStatus;
 import dev.portolan.control.store.encryption.SecretKeyset;
 import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.fixture.LoopbackPorts;
 import dev.portolan.model.resource.Document;
@@ -167,7 +167,7 @@ class EncryptionAtRestIT {
     }
 
     private static ControlClient client(ConfiguredNode node) {
-        return new ControlClient(Kubeconfig.find(node.kubeconfig().toString(), Map.of()));
+        return new ControlClient(UserKubeconfig.find(node.kubeconfig().toString(), Map.of()));
     }
 
     private static List<Path> filesContaining(Path root, String value) throws IOException {

@@ -18,7 +18,7 @@ import dev.portolan.api.grpc.v1.ObjectType;
 import dev.portolan.api.grpc.v1.PlaceBatchRequest;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.ReplicaServiceGrpcClient;
-import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -67,8 +67,8 @@ class LoginAndAuditIT {
         Vertx vertx = LIFECYCLE.addVertx();
         issuer = new FakeOidcIssuer(vertx, directory.resolve("issuer"));
         log = directory.resolve("audit.log");
-        Kubeconfig access =
-                Kubeconfig.find(
+        UserKubeconfig access =
+                UserKubeconfig.find(
                         (USE_KUBE_APISERVER ? startKubeApiserver() : startNode(vertx)).toString(),
                         Map.of());
         api = BearerTokenClient.open(access, LIFECYCLE);

@@ -10,6 +10,7 @@ import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.GrpcCaller;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.ComponentLifecycle;
@@ -205,8 +206,8 @@ class RestartWithoutQuorumIT {
         return new ControlClient(kubeconfig(node));
     }
 
-    private dev.portolan.daemon.client.Kubeconfig kubeconfig(PortolanNode node) throws IOException {
-        return dev.portolan.daemon.client.Kubeconfig.parse(
+    private UserKubeconfig kubeconfig(PortolanNode node) throws IOException {
+        return UserKubeconfig.parse(
                 "kubeconfig",
                 new Kubeconfig(
                                 "portolan",

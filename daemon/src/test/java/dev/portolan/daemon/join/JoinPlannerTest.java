@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.daemon.client.ClientException;
-import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
@@ -29,8 +29,8 @@ import java.util.Optional;
  */
 class JoinPlannerTest {
     private static final ClusterName NAME = new ClusterName("fra");
-    private static final Kubeconfig CONTROL =
-            Kubeconfig.parse(
+    private static final UserKubeconfig CONTROL =
+            UserKubeconfig.parse(
                     "kubeconfig",
                     """
                     current-context: c
@@ -80,8 +80,8 @@ class JoinPlannerTest {
                 "{current-context: c, contexts: [{name: c, context: {cluster: c}}], clusters:"
                     + " [{name: c, cluster: {server: 'https://192.0.2.1', insecure-skip-tls-verify:"
                     + " %s}}]}";
-        var systemRoots = Kubeconfig.parse("kubeconfig", yaml.formatted(false));
-        var insecure = Kubeconfig.parse("kubeconfig", yaml.formatted(true));
+        var systemRoots = UserKubeconfig.parse("kubeconfig", yaml.formatted(false));
+        var insecure = UserKubeconfig.parse("kubeconfig", yaml.formatted(true));
 
         assertThat(plan("--mode=Pull").installation(systemRoots).controlAuthority()).isEmpty();
         assertThat(plan("--mode=Push").installation(insecure).controlAuthority()).isEmpty();

@@ -3,6 +3,8 @@ package dev.portolan.daemon.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.api.security.Kubeconfig;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -10,20 +12,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.net.URI;
 import java.util.Map;
 
-class KubeconfigTest {
+class UserKubeconfigTest {
     private static final String CA =
             "-----BEGIN CERTIFICATE-----\nabc\n-----END CERTIFICATE-----\n";
     private static final String YAML =
-            new dev.portolan.api.security.Kubeconfig(
+            new Kubeconfig(
                             "portolan",
                             "https://127.0.0.1:8443",
                             CA,
-                            new dev.portolan.api.security.Kubeconfig.Token("secret"))
+                            new Kubeconfig.Token("secret"))
                     .toYaml();
 
     @Test
     void readsTheCurrentContext() {
-        Kubeconfig read = Kubeconfig.parse("kubeconfig", YAML);
+        UserKubeconfig read = UserKubeconfig.parse("kubeconfig", YAML);
 
         assertThat(read.server()).hasToString("https://127.0.0.1:8443");
         assertThat(read.authority()).contains(CA);
@@ -60,14 +62,14 @@ class KubeconfigTest {
     void saysWhichPartIsMissing() {
         String yaml = YAML.replaceFirst("current-context: .*", "current-context: other");
 
-        assertThatThrownBy(() -> Kubeconfig.parse("my.yaml", yaml))
+        assertThatThrownBy(() -> UserKubeconfig.parse("my.yaml", yaml))
                 .isInstanceOf(ClientException.class)
                 .hasMessage("my.yaml: has no context named \"other\"; it has [portolan]");
     }
 
     @Test
     void saysAtWhichLineItIsNoYamlWithoutQuotingIt() {
-        assertThatThrownBy(() -> Kubeconfig.parse("my.yaml", "a: b\ntoken: [secret"))
+        assertThatThrownBy(() -> UserKubeconfig.parse("my.yaml", "a: b\ntoken: [secret"))
                 .isInstanceOf(ClientException.class)
                 .hasMessage(
                         "my.yaml, line 2, column 15 is not YAML: expected ',' or ']', but got"
@@ -76,7 +78,7 @@ class KubeconfigTest {
 
     @Test
     void showsNoToken() {
-        assertThat(Kubeconfig.parse("kubeconfig", YAML))
+        assertThat(UserKubeconfig.parse("kubeconfig", YAML))
                 .asString()
                 .contains("https://127.0.0.1:8443")
                 .doesNotContain("secret");
@@ -84,7 +86,7 @@ class KubeconfigTest {
 
     @Test
     void saysWhereItLookedForAFileThatIsNotThere() {
-        assertThatThrownBy(() -> Kubeconfig.find("", Map.of("KUBECONFIG", "/nowhere/config")))
+        assertThatThrownBy(() -> UserKubeconfig.find("", Map.of("KUBECONFIG", "/nowhere/config")))
                 .isInstanceOf(ClientException.class)
                 .hasMessageContaining("/nowhere/config");
     }

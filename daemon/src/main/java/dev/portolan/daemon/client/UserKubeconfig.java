@@ -3,8 +3,8 @@ package dev.portolan.daemon.client;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.members.connect.KubeconfigReader;
 import dev.portolan.members.connect.KubeconfigReader.Section;
+import dev.portolan.members.connect.KubeconfigReader;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.model.net.Pem;
 
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * files and runs credential plugins, so it must never be built from a stored object. Thread-safe.
  * Problems are {@link ClientException}s that name the file.
  */
-public final class Kubeconfig {
+public final class UserKubeconfig {
     private final KubeconfigEntry cluster;
     private final UserCredentials user;
     private final String namespace;
@@ -37,7 +37,7 @@ public final class Kubeconfig {
     private final Optional<String> authority;
     private final Optional<URI> proxy;
 
-    private Kubeconfig(
+    private UserKubeconfig(
             KubeconfigEntry cluster,
             KubeconfigEntry user,
             String namespace,
@@ -61,7 +61,7 @@ public final class Kubeconfig {
     }
 
     /** Reads the current context; see {@link #find(String, String, Map)}. */
-    public static Kubeconfig find(String flag, Map<String, String> environment) {
+    public static UserKubeconfig find(String flag, Map<String, String> environment) {
         return find(flag, "", environment);
     }
 
@@ -72,7 +72,7 @@ public final class Kubeconfig {
      * @param flag the flag's value, or empty
      * @param context empty for the current one
      */
-    public static Kubeconfig find(String flag, String context, Map<String, String> environment) {
+    public static UserKubeconfig find(String flag, String context, Map<String, String> environment) {
         List<Path> candidates = candidates(flag, environment);
         List<Path> existing = candidates.stream().filter(file -> !Files.notExists(file)).toList();
         if (existing.isEmpty()) {
@@ -93,11 +93,11 @@ public final class Kubeconfig {
     }
 
     /** Returns the current context of a text, as if it were the file {@code where}. */
-    public static Kubeconfig parse(String where, String yaml) {
+    public static UserKubeconfig parse(String where, String yaml) {
         return select(Map.of(where, yaml), "", Map.of());
     }
 
-    private static Kubeconfig select(
+    private static UserKubeconfig select(
             Map<String, String> files, String contextName, Map<String, String> environment) {
         var reader = new KubeconfigReader();
         try {
@@ -114,7 +114,7 @@ public final class Kubeconfig {
                             "user",
                             context.text("user"),
                             MissingNode.getInstance());
-            return new Kubeconfig(
+            return new UserKubeconfig(
                     new KubeconfigEntry(reader.require("cluster", context.text("cluster"))),
                     new KubeconfigEntry(
                             reader.find("user", context.text("user")).orElse(anonymous)),
@@ -174,7 +174,7 @@ public final class Kubeconfig {
         var settings = new KubernetesClientSettings(config.build());
         settings.intercept("kubeconfig-user", user);
         settings.configureTransport(http -> http.setVerifyHost(!skipsVerification()));
-        proxy.map(Kubeconfig::proxyOptions)
+        proxy.map(UserKubeconfig::proxyOptions)
                 .ifPresent(options ->
                         settings.configureTransport(http -> http.setProxyOptions(options)));
         settings.expectServerName(serverName().orElse(server.getHost()));
@@ -248,6 +248,6 @@ public final class Kubeconfig {
     /** Names the server and the namespace only, so that no credential gets into a log. */
     @Override
     public String toString() {
-        return "Kubeconfig[" + server + ", namespace=" + namespace + "]";
+        return "UserKubeconfig[" + server + ", namespace=" + namespace + "]";
     }
 }
