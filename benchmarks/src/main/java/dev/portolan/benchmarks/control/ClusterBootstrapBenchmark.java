@@ -125,7 +125,8 @@ final class ClusterBootstrapBenchmark {
         }
         try (ControlClient client =
                 new ControlClient(
-                        UserKubeconfig.parse(kubeconfig.toString(), Files.readString(kubeconfig)))) {
+                        UserKubeconfig.parse(
+                                kubeconfig.toString(), Files.readString(kubeconfig)))) {
             ControlClient.Answer response =
                     client.send(
                             "POST",

@@ -3,8 +3,8 @@ package dev.portolan.daemon.client;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.members.connect.KubeconfigReader.Section;
 import dev.portolan.members.connect.KubeconfigReader;
+import dev.portolan.members.connect.KubeconfigReader.Section;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.model.net.Pem;
 
@@ -72,7 +72,8 @@ public final class UserKubeconfig {
      * @param flag the flag's value, or empty
      * @param context empty for the current one
      */
-    public static UserKubeconfig find(String flag, String context, Map<String, String> environment) {
+    public static UserKubeconfig find(
+            String flag, String context, Map<String, String> environment) {
         List<Path> candidates = candidates(flag, environment);
         List<Path> existing = candidates.stream().filter(file -> !Files.notExists(file)).toList();
         if (existing.isEmpty()) {

@@ -62,7 +62,8 @@ public final class ClusterClient implements AutoCloseable {
         if (!Files.isReadable(file)) {
             throw new ClientException("--member-kubeconfig: cannot read " + file);
         }
-        UserKubeconfig config = UserKubeconfig.find(file.toString(), context.orElse(""), System.getenv());
+        UserKubeconfig config =
+                UserKubeconfig.find(file.toString(), context.orElse(""), System.getenv());
         KubernetesClientSettings settings = config.clientSettings();
         return new ClusterClient(name, config.serverName(), clients -> clients.open(settings));
     }

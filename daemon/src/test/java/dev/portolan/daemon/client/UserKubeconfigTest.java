@@ -16,11 +16,7 @@ class UserKubeconfigTest {
     private static final String CA =
             "-----BEGIN CERTIFICATE-----\nabc\n-----END CERTIFICATE-----\n";
     private static final String YAML =
-            new Kubeconfig(
-                            "portolan",
-                            "https://127.0.0.1:8443",
-                            CA,
-                            new Kubeconfig.Token("secret"))
+            new Kubeconfig("portolan", "https://127.0.0.1:8443", CA, new Kubeconfig.Token("secret"))
                     .toYaml();
 
     @Test

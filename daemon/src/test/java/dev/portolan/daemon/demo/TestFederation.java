@@ -300,8 +300,7 @@ public final class TestFederation implements AutoCloseable {
 
     private static ControlClient client(PortolanNode node, String token) {
         return new ControlClient(
-                UserKubeconfig.parse(
-                        "kubeconfig", kubeconfig(node, token).toYaml()));
+                UserKubeconfig.parse("kubeconfig", kubeconfig(node, token).toYaml()));
     }
 
     private static Kubeconfig kubeconfig(PortolanNode node, String token) {

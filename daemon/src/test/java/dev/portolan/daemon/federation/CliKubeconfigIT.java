@@ -266,7 +266,8 @@ class CliKubeconfigIT {
         writeExecCredential("changing.json", Map.of("token", "revoked"));
         String file = writeKubeconfig("$OWN", "exec: {$EXEC, args: [changing]}");
         try (var http = new ControlClient(UserKubeconfig.find(file, Map.of()));
-                var grpc = new BackupClient(UserKubeconfig.find(file, Map.of()), node.grpc().port())) {
+                var grpc =
+                        new BackupClient(UserKubeconfig.find(file, Map.of()), node.grpc().port())) {
             assertThat(http.send("POST", REVIEWS_PATH, "application/json", REVIEW).status())
                     .isEqualTo(401);
             assertThatThrownBy(() -> grpc.write(OutputStream.nullOutputStream(), _ -> {}))
@@ -377,7 +378,8 @@ class CliKubeconfigIT {
 
     /** Requests a backup and returns the authorization error, which starts with the user name. */
     private static String usernameViaGrpc(String file) throws Exception {
-        try (var client = new BackupClient(UserKubeconfig.find(file, Map.of()), node.grpc().port())) {
+        try (var client =
+                new BackupClient(UserKubeconfig.find(file, Map.of()), node.grpc().port())) {
             client.write(OutputStream.nullOutputStream(), _ -> {});
             return "an administrator";
         } catch (ClientException | PemException e) {

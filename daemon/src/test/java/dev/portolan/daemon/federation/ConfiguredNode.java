@@ -109,8 +109,7 @@ record ConfiguredNode(PortolanNode node, Path directory) {
 
     GrpcCaller grpcCaller() {
         return new GrpcCaller(
-                UserKubeconfig.find(kubeconfig().toString(), Map.of()),
-                node.grpc().port());
+                UserKubeconfig.find(kubeconfig().toString(), Map.of()), node.grpc().port());
     }
 
     Path kubeconfig() {

@@ -15,8 +15,7 @@ import java.util.List;
 /** A catalog builder that tests feed with stored objects at increasing revisions. */
 abstract class CatalogBuilderFixture {
     static final ServiceName CART = ServiceName.of("boutique", "cart");
-    static final ClientLocation IN_FRA =
-            new ClientLocation.InMember(new ClusterName("fra"));
+    static final ClientLocation IN_FRA = new ClientLocation.InMember(new ClusterName("fra"));
 
     CatalogBuilder builder = new CatalogBuilder();
     long revision;

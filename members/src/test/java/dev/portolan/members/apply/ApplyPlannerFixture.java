@@ -26,8 +26,7 @@ abstract class ApplyPlannerFixture {
     final Map<ResourceKey, DesiredObject> desiredObjects = new HashMap<>();
     final Map<ResourceKey, Document> liveObjects = new HashMap<>();
     final Map<ResourceKey, Document> derived = new HashMap<>();
-    final Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts =
-            new HashMap<>();
+    final Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> replicaCounts = new HashMap<>();
     final Map<ResourceKey, String> autoscalers = new HashMap<>();
     final Map<Namespace, StoredObject> namespaces = new HashMap<>();
     boolean templatesExist;
