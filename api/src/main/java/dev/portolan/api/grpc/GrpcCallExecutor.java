@@ -39,6 +39,8 @@ final class GrpcCallExecutor {
     /** A watch keeps its parsed request, which can be many times larger, in memory. */
     private static final int MAX_WATCH_REQUEST_BYTES = 4096;
 
+    private static final int MAX_SKIPPED_REAUTHORIZATIONS = 2;
+
     private final Vertx vertx;
     private final GrpcAuthHandler authHandler;
     private final RbacAuthorizer rbacAuthorizer;
@@ -165,12 +167,27 @@ final class GrpcCallExecutor {
                                 requireSmallRequest(request);
                                 permit.startWatch();
                                 execute(permit, subscribe);
-                                while (!responses.awaitEnd(reauthorizeInterval)) {
-                                    execute(permit, reauthorize);
-                                }
+                                reauthorizeUntilEnd(responses, permit, reauthorize);
                             };
                     executor.execute(() -> runTask(task, responses::end));
                 });
+    }
+
+    /** Skips a few throttled checks, because a watch that ends comes back as a costly list. */
+    private void reauthorizeUntilEnd(
+            GrpcWatchStream<?> responses, RequestPermit permit, Runnable reauthorize)
+            throws InterruptedException {
+        int skipped = 0;
+        while (!responses.awaitEnd(reauthorizeInterval)) {
+            try {
+                execute(permit, reauthorize);
+                skipped = 0;
+            } catch (ThrottledException e) {
+                if (++skipped > MAX_SKIPPED_REAUTHORIZATIONS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private static void requireSmallRequest(Message request) {

@@ -6,6 +6,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.client.InvalidStatusException;
 import io.vertx.grpc.common.GrpcStatus;
@@ -13,7 +14,7 @@ import io.vertx.grpc.common.ServiceMethod;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** A blocking client for a control node's gRPC APIs. Thread-safe. */
 public final class GrpcCaller implements AutoCloseable {
@@ -39,7 +40,7 @@ public final class GrpcCaller implements AutoCloseable {
         return send(
                 method,
                 request,
-                response ->
+                (_, response) ->
                         response.last()
                                 .recover(failure ->
                                         Future.failedFuture(withStatusMessage(response, failure))));
@@ -62,18 +63,23 @@ public final class GrpcCaller implements AutoCloseable {
                 send(
                         method,
                         request,
-                        response ->
+                        (call, response) ->
                                 Future.succeededFuture(
-                                        new GrpcResponseStream<>(transport.context(), response)));
-        for (Optional<A> next = messages.next(); next.isPresent(); next = messages.next()) {
-            handler.handle(next.get());
+                                        new GrpcResponseStream<>(
+                                                transport.context(), call, response)));
+        try {
+            for (Optional<A> next = messages.next(); next.isPresent(); next = messages.next()) {
+                handler.handle(next.get());
+            }
+        } finally {
+            messages.cancel();
         }
     }
 
     private <Q, A, R> R send(
             ServiceMethod<A, Q> method,
             Q request,
-            Function<GrpcClientResponse<Q, A>, Future<R>> reader)
+            BiFunction<GrpcClientRequest<Q, A>, GrpcClientResponse<Q, A>, Future<R>> reader)
             throws InterruptedException {
         // Credential plugins block, so they run before the event loop takes over.
         MultiMap headers = user.headers().set("user-agent", KubeconfigTransport.USER_AGENT);
@@ -90,10 +96,10 @@ public final class GrpcCaller implements AutoCloseable {
                                     .compose(grpc -> grpc.request(server, method))
                                     .compose(call -> {
                                         call.headers().addAll(headers);
-                                        return call.send(request);
-                                    })
-                                    .map(this::invalidateIfUnauthenticated)
-                                    .compose(reader);
+                                        return call.send(request)
+                                                .map(this::invalidateIfUnauthenticated)
+                                                .compose(response -> reader.apply(call, response));
+                                    });
                     context.runOnContext(_ -> onEventLoop.complete(client));
                     return result.toCompletionStage();
                 });

@@ -1,6 +1,7 @@
 package dev.portolan.daemon.client;
 
 import io.vertx.core.Context;
+import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
 
@@ -18,6 +19,7 @@ final class GrpcResponseStream<A> {
     private static final int PREFETCH = 16;
 
     private final Context context;
+    private final GrpcClientRequest<?, A> request;
     private final GrpcClientResponse<?, A> response;
 
     /** Holds {@link #PREFETCH} messages at most; an empty element marks the end. */
@@ -26,9 +28,13 @@ final class GrpcResponseStream<A> {
     /** Written before the end is put into the queue. */
     private volatile String failure = "";
 
+    private volatile boolean ended;
+
     /** Must be called on the call's context, before its first message is delivered. */
-    GrpcResponseStream(Context context, GrpcClientResponse<?, A> response) {
+    GrpcResponseStream(
+            Context context, GrpcClientRequest<?, A> request, GrpcClientResponse<?, A> response) {
         this.context = context;
+        this.request = request;
         this.response = response;
         response.pause();
         response.handler(message -> queue.add(Optional.of(message)));
@@ -59,7 +65,15 @@ final class GrpcResponseStream<A> {
         return next;
     }
 
+    /** Cancels the call unless it has ended, so that the server frees its watch. */
+    void cancel() {
+        if (!ended) {
+            context.runOnContext(_ -> request.cancel());
+        }
+    }
+
     private void end(String reason) {
+        ended = true;
         failure = reason;
         queue.add(Optional.empty());
     }

@@ -12,6 +12,9 @@ import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import io.vertx.core.MultiMap;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.util.Base64;
@@ -38,6 +41,7 @@ final class UserCredentials implements Interceptor {
     private final boolean usesTls;
     private final ExecPlugin plugin;
     private final OidcAuthProvider provider;
+    private volatile @Nullable MultiMap lastHeaders;
 
     UserCredentials(KubeconfigEntry user, KubeconfigEntry cluster, boolean usesTls) {
         this.usesTls = usesTls;
@@ -108,7 +112,28 @@ final class UserCredentials implements Interceptor {
 
     @Override
     public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
-        headers().forEach(header -> builder.header(header.getKey(), header.getValue()));
+        currentOrLastHeaders()
+                .forEach(header -> builder.header(header.getKey(), header.getValue()));
+    }
+
+    /**
+     * Falls back on the previous headers if a refresh fails. An informer retries after a 401, but
+     * not after an exception from an interceptor.
+     */
+    private MultiMap currentOrLastHeaders() {
+        try {
+            MultiMap current = headers();
+            lastHeaders = current;
+            return current;
+        } catch (ClientException e) {
+            MultiMap last = lastHeaders;
+            if (last == null) {
+                throw e;
+            }
+            LoggerFactory.getLogger(UserCredentials.class)
+                    .warn("event=credential_refresh_failed reason=\"{}\"", e.getMessage());
+            return last;
+        }
     }
 
     @Override

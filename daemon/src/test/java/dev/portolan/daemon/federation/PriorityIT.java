@@ -74,7 +74,7 @@ class PriorityIT {
                 "batch", "{.status.unplaced}", Integer.toString(unplaced + 1));
         federation.awaitPlacementField("batch", "{.status.preempted}", "1");
         assertThat(federation.run("get", "events"))
-                .contains("Preempted", "for deployment/urgent, which has");
+                .contains("Preempted", "by deployment/urgent, which has");
 
         String gangAnnotations = "portolan.dev/set: spark, portolan.dev/set-size: \"2\"";
         federation.apply(deployment("driver", 1, gangAnnotations, ""));

@@ -116,6 +116,7 @@ final class ApplyPlanner {
             }
             Document copy = context.liveObjects().get(key);
             if (copy != null && ClaimRetention.forbidsDelete(key, copy, context)) {
+                // Kubernetes would delete the StatefulSet's claims with it, so only stop its pods.
                 waiting.put(key, ClaimRetention.REASON);
                 planScaleToZero(key, copy).ifPresent(applies::add);
                 continue;
@@ -134,8 +135,9 @@ final class ApplyPlanner {
     }
 
     /**
-     * Wraps the planning of one object so that a failure or an oversized namespace only marks it as
-     * waiting. Its copy stays, and its Placement shows the reason.
+     * Wraps the planning of one object. If planning fails, or the object's namespace exceeds its
+     * share of the leader's memory, the object is marked as waiting. Its copy stays, and its
+     * Placement shows the reason.
      */
     private static BiConsumer<ResourceKey, DesiredObject> isolatingFailures(
             ApplyContext context,

@@ -24,7 +24,8 @@ import java.util.Optional;
  * <p>The grant is the log entry that names the one member that may write (primary) and its fencing
  * token (epoch). This order rules out two writers: raise the epoch in the Raft log; <em>seal</em>
  * the Lease by overwriting it with the new epoch; wait until older renewals have expired, unless
- * the old primary confirmed its step-down; then promote the new primary. See the module's README.
+ * the old primary confirmed its step-down; then promote the new primary. A decision is
+ * <em>unfenced</em> while the old primary may still write.
  *
  * <p>This class identifies the stage and delegates to {@link InitialGrantDecider}, {@link
  * PromotionDecider}, {@link SteadyStateDecider}, {@link FailbackDecider}, {@link FailoverDecider}
@@ -58,6 +59,7 @@ public final class RecoveryDecider {
                         .forEpoch(grant.epoch().value())
                         .markPrimaryLost(!context.view().isReady(grant.primary()), now);
         GroupState state = observed.withTimers(timers);
+        // After a restore from a backup, members may know a higher epoch than the log.
         Optional<GroupDecision> resync = EpochResync.decideIfBehind(state);
         if (resync.isPresent()) {
             return resync.get();

@@ -145,6 +145,16 @@ final class TenantIsolationTest {
     }
 
     @Test
+    void aDrainSparesAWorkloadWhoseTolerationsAreUnreadable() {
+        setAsideByServices();
+        harness.apply(POLICY.edit(root -> root.withObject("/spec").put("tolerations", "all")));
+
+        harness.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+
+        assertThat(harness.replicasByCluster("web-deployment")).isEqualTo(Map.of("fra", 3));
+    }
+
+    @Test
     void aDrainDoesNotSeparateASetAsideWorkloadFromItsVolume() {
         harness.apply(
                 WEB.edit(root ->

@@ -142,13 +142,15 @@ public final class CommitBuilder {
      * Returns the commit that evicts a set-aside workload from drained members, if there are any.
      * The scheduler skips such a workload as invalid or oversized, so it would otherwise block the
      * drain. The replicas get no replacement until the workload is corrected. They stay if the
-     * policy tolerates the drain, or if their volumes tie them to the cluster or are replicated.
+     * policy tolerates the drain or is unreadable, or if their volumes tie them to the cluster or
+     * are replicated.
      */
     public Optional<SchedulingEffect.Commit> evictFromDrained(
             ResourceKey key, Term term, Instant now) {
         List<ClusterReplicas> shares =
                 cache.placement(key).map(found -> found.spec().clusters()).orElse(List.of());
         if (inFlight.contains(key)
+                || cache.parseErrorOf(key).isPresent()
                 || shares.stream().noneMatch(share -> mustLeave(share.cluster(), List.of()))) {
             return Optional.empty();
         }
@@ -157,10 +159,7 @@ public final class CommitBuilder {
             return Optional.empty();
         }
         StoredObject template = workloads.template(key).orElseThrow();
-        Optional<PlacementPolicy> policy =
-                cache.matcher()
-                        .match(template.content())
-                        .filter(_ -> cache.parseErrorOf(key).isEmpty());
+        Optional<PlacementPolicy> policy = cache.matcher().match(template.content());
         List<Toleration> tolerations =
                 policy.map(found -> found.spec().tolerations()).orElse(List.of());
         List<ClusterReplicas> remaining =

@@ -29,8 +29,9 @@ import java.util.stream.Collectors;
  *       leaders. The new log must start at this term.
  *   <li><b>Volume grants</b>, which name the member that may write a group of volumes and its
  *       fencing epoch, are kept and marked {@link Grant#restored}, and their leases are deleted.
- *       Writing resumes only after the member clusters report the last writer. Raising the epoch
- *       would make that member discard its writes since its last volume snapshot.
+ *       Writing resumes only after the member clusters report which of them wrote last. Unlike the
+ *       other counters, the epoch does not jump: the writer would conclude that another member had
+ *       taken over, and discard its writes since its last volume snapshot.
  *   <li><b>Other leases</b> are kept and expire normally.
  *   <li><b>Sessions</b> are kept without results, so their old requests are refused. New sessions
  *       get unused names.
