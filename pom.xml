@@ -58,6 +58,8 @@
     <portolan.jvm.flags>--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</portolan.jvm.flags>
     <!-- The level of Portolan's own log lines in tests: -Dportolan.test.log=DEBUG -->
     <portolan.test.log>INFO</portolan.test.log>
+    <!-- As in the daemon: see Portolan.reserveCarrierThreads. -->
+    <portolan.test.carriers>-Djdk.virtualThreadScheduler.parallelism=8</portolan.test.carriers>
     <portolan.test.heap>-Xmx1500m</portolan.test.heap>
     <!-- Test JVMs are too short-lived to repay the optimising compiler (C2). The directives limit it to
          cryptography: only C2 uses the processor's AES instructions, and bulk TLS times out without them.
@@ -809,7 +811,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.test.jit} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
+            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.test.jit} ${portolan.test.carriers} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <systemPropertyVariables>
@@ -830,7 +832,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <forkCount>${portolan.it.forks}</forkCount>
-            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.test.jit} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
+            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.test.jit} ${portolan.test.carriers} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <systemPropertyVariables>

@@ -49,6 +49,8 @@ import java.util.List;
         scope = ScopeType.INHERIT,
         version = "portolan 0.1.0")
 public final class Portolan {
+    private static final int MIN_CARRIER_THREADS = 8;
+
     private static final List<Class<?>> COMMANDS =
             List.of(
                     DemoCommand.class,
@@ -74,6 +76,7 @@ public final class Portolan {
     private Portolan() {}
 
     public static void main(String[] arguments) {
+        reserveCarrierThreads();
         // Otherwise picocli opens every jar on the class path at startup to look for Groovy.
         System.setProperty("picocli.disable.closures", "true");
         if (isDnsCommand(arguments)) {
@@ -138,5 +141,16 @@ public final class Portolan {
             throw exception;
         });
         return commandLine;
+    }
+
+    /**
+     * Gives virtual threads more carriers than a small machine has cores. In Java 25 a virtual
+     * thread is pinned during class initialization (JEP 491), so two of them can block two carriers
+     * while the thread that they wait for needs one.
+     */
+    private static void reserveCarrierThreads() {
+        int carriers = Math.max(MIN_CARRIER_THREADS, Runtime.getRuntime().availableProcessors());
+        System.getProperties()
+                .putIfAbsent("jdk.virtualThreadScheduler.parallelism", Integer.toString(carriers));
     }
 }

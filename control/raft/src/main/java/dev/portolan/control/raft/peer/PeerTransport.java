@@ -209,7 +209,8 @@ public final class PeerTransport implements AutoCloseable {
     public void start() {
         Endpoint local = endpoint;
         if (local != null) {
-            Thread.ofVirtual().name("peers-accept").start(() -> acceptLoop(local));
+            // Platform threads, so that Raft can connect while virtual threads occupy all carriers.
+            Thread.ofPlatform().daemon().name("peers-accept").start(() -> acceptLoop(local));
         }
     }
 
@@ -307,7 +308,8 @@ public final class PeerTransport implements AutoCloseable {
             try {
                 Socket socket = local.listener().accept();
                 if (handshakePermits.tryAcquire(socket, socket.getInetAddress())) {
-                    Thread.ofVirtual()
+                    Thread.ofPlatform()
+                            .daemon()
                             .name("peer-handshake")
                             .start(() -> authenticate(socket, local));
                 } else {
