@@ -126,6 +126,7 @@
     <grpc-java.version>1.83.0</grpc-java.version>
     <!-- The newest Vert.x gRPC version that resolves. It runs on the newer core. -->
     <vertx-grpc.version>5.0.7</vertx-grpc.version>
+    <zipkin.version>3.5.1</zipkin.version>
     <zstd-jni.version>1.5.7-28</zstd-jni.version>
 
     <!-- Tests -->
@@ -137,7 +138,6 @@
     <kubernetes-client-java.version>27.0.0</kubernetes-client-java.version>
     <junit.version>6.1.3</junit.version>
     <ortools.version>9.15.6755</ortools.version>
-    <zipkin.version>3.5.1</zipkin.version>
 
     <!-- Tools -->
     <error-prone.version>2.52.0</error-prone.version>
@@ -509,7 +509,6 @@
         <groupId>io.zipkin.zipkin2</groupId>
         <artifactId>zipkin</artifactId>
         <version>${zipkin.version}</version>
-        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>com.google.ortools</groupId>
