@@ -11,6 +11,7 @@ import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.model.fixture.LoopbackPorts;
 
 import io.vertx.core.Vertx;
 
@@ -37,16 +38,22 @@ record ConfiguredNode(PortolanNode node, Path directory) {
     /** Writes the settings; {@code extraYaml} is YAML that continues the section {@code api}. */
     static Path writeSettings(Path directory, String extraYaml) throws IOException {
         Files.createDirectories(directory);
+        // Test JVMs run in parallel, so they cannot share the default Raft port.
+        String control =
+                extraYaml.contains("control:")
+                        ? ""
+                        : "control: {raft: '127.0.0.1:%d'}\n".formatted(LoopbackPorts.allocate());
         return Files.writeString(
                 directory.resolve("portolan.yaml"),
-                """
-                node: {name: %s, dataDir: "%s"}
-                grpc: {listen: "127.0.0.1:0"}
-                dns: {listen: "127.0.0.1:0", health: "127.0.0.1:0", ready: "127.0.0.1:0", metrics: "127.0.0.1:0"}
-                api:
-                  listen: "127.0.0.1:0"
-                  pki: "%s"
-                """
+                control
+                        + """
+                        node: {name: %s, dataDir: "%s"}
+                        grpc: {listen: "127.0.0.1:0"}
+                        dns: {listen: "127.0.0.1:0", health: "127.0.0.1:0", ready: "127.0.0.1:0", metrics: "127.0.0.1:0"}
+                        api:
+                          listen: "127.0.0.1:0"
+                          pki: "%s"
+                        """
                                 .formatted(
                                         directory.getFileName(),
                                         directory,
