@@ -1,5 +1,8 @@
 package dev.portolan.chaos.e2e;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -41,6 +44,7 @@ final class LabFederation implements AutoCloseable {
     private static final Duration EVENTUALLY_TIMEOUT = Duration.ofMinutes(2);
 
     private final boolean startedHere;
+
 
     private LabFederation(boolean startedHere) {
         this.startedHere = startedHere;
@@ -130,7 +134,20 @@ final class LabFederation implements AutoCloseable {
         return runLabScript(command);
     }
 
-    /** Runs a command that takes a member's name and its administrator's kubeconfig. */
+    /** Installs the volume agents in all members, unless they have them. */
+void enableVolumes() {
+inEachMember(name -> {
+if (member(name).in("portolan-system").run("get", "daemonsets", "-o", "name").isEmpty()) {
+join(name, "--volumes").success();
+}});
+}
+
+/** Runs an action for all members at once, and waits for it. */
+static void inEachMember(Consumer<String> action) {
+MEMBERS.stream().map(name -> CompletableFuture.runAsync(() -> action.accept(name), Thread::startVirtualThread)).toList().forEach(CompletableFuture::join);
+}
+
+/** Runs a command that takes a member's name and its administrator's kubeconfig. */
     CommandResult asMemberAdmin(String command, String member, String... options) {
         return portolan(
                 Stream.concat(

@@ -1,0 +1,38 @@
+# An ordinary PostgreSQL StatefulSet. scripts/postgres-image builds its image for the lab; postgres-protection.yaml protects it.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: postgres}
+spec:
+  serviceName: postgres
+  selector: {matchLabels: {app: postgres}}
+  template:
+    metadata: {labels: {app: postgres}}
+    spec:
+      containers:
+        - name: postgres
+          image: localhost/postgres:15
+          readinessProbe: {exec: {command: [pg_isready]}, periodSeconds: 2, timeoutSeconds: 5}
+          resources: {requests: {cpu: 100m, memory: 128Mi}}
+          volumeMounts: [{name: data, mountPath: /var/lib/postgresql}]
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: postgres}
+spec:
+  selector: {app: postgres}
+  ports: [{name: sql, port: 5432}]
+---
+apiVersion: portolan.dev/v1alpha1
+kind: PlacementPolicy
+metadata: {name: postgres}
+spec:
+  resourceSelectors: [{apiVersion: apps/v1, kind: StatefulSet, name: postgres}]
+  replicas: {mode: Divide, division: Pack}
+---
+# Gives the Service the name postgres.NAMESPACE.svc.clusterset.local in every member.
+apiVersion: multicluster.x-k8s.io/v1beta1
+kind: ServiceExport
+metadata: {name: postgres}
