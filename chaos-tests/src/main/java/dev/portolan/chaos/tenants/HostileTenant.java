@@ -172,9 +172,7 @@ final class HostileTenant implements AutoCloseable {
             return;
         }
         runs.merge(name, 1, Integer::sum);
-        if (round == 0) {
-            LOG.info("event=attack name=\"{}\"", name);
-        }
+        LOG.info("event=attack name=\"{}\"", name);
         try {
             attack.run();
         } catch (IOException | TimeoutException | RuntimeException e) {

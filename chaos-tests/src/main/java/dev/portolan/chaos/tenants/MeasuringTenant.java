@@ -2,6 +2,9 @@ package dev.portolan.chaos.tenants;
 
 import static dev.portolan.chaos.tenants.SharedFederation.VICTIM;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,12 +20,14 @@ import java.util.function.Consumer;
  */
 final class MeasuringTenant {
     static final Duration INTERVAL = Duration.ofMillis(200);
+    private static final Logger LOG = LoggerFactory.getLogger(MeasuringTenant.class);
     private static final String PLACEMENTS =
             "/apis/" + TenantObject.PORTOLAN + "/namespaces/" + VICTIM + "/placements";
 
     private final TenantClient client;
     private final Consumer<String> findings;
     private int round;
+    private double slowWriteMillis = Double.POSITIVE_INFINITY;
 
     record PhaseLatencies(
             int samples,
@@ -48,6 +53,11 @@ final class MeasuringTenant {
         this.findings = findings;
     }
 
+    /** Logs slow writes from now on, so that they appear beside the attack that caused them. */
+    void logWritesSlowerThan(double millis) {
+        slowWriteMillis = millis;
+    }
+
     PhaseLatencies measure(Duration duration) throws InterruptedException {
         List<Long> writes = new ArrayList<>();
         List<Long> placements = new ArrayList<>();
@@ -61,6 +71,9 @@ final class MeasuringTenant {
                 client.merge(TenantObject.configMap(VICTIM, "counter", Integer.toString(round)))
                         .expect(200);
                 writes.add(System.nanoTime() - dueNanos);
+                if (writes.getLast() / 1e6 > slowWriteMillis) {
+                    LOG.info("event=slow_write millis={}", writes.getLast() / 1_000_000);
+                }
                 placements.add(measurePlacementNanos());
             } catch (IOException | RuntimeException e) {
                 findings.accept("a request of the other tenant failed: " + e);

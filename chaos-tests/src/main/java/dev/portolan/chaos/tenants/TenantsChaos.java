@@ -94,6 +94,7 @@ public final class TenantsChaos implements Callable<Integer> {
         print("warm-up: " + victim.measure(duration.dividedBy(2)));
         MeasuringTenant.PhaseLatencies quiet = victim.measure(duration.dividedBy(3));
         print("quiet:   " + quiet);
+        victim.logWritesSlowerThan(MAX_SLOWDOWN * quiet.writeP99Millis());
         var attacker = new HostileTenant(federation, findings::add);
         MeasuringTenant.PhaseLatencies attacked;
         try (attacker) {
