@@ -21,12 +21,8 @@ import java.util.stream.IntStream;
 final class PortolanKeyValueCluster implements KeyValueCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** The launcher's default. It selects the serial collector below 2 GB, and G1 otherwise. */
-    private static final String DEFAULT_HEAP = "1g";
-
-    private static final List<String> SMALL_HEAP_GC_OPTIONS = List.of("-XX:+UseSerialGC");
-    private static final List<String> LARGE_HEAP_GC_OPTIONS =
-            List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");
+    private static final List<String> GC_OPTIONS =
+            List.of("-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:G1HeapRegionSize=8m");
 
     private final Path directory;
     private final String maxHeap;
@@ -125,11 +121,7 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     }
 
     private void start(int i) {
-        List<String> options =
-                new ArrayList<>(
-                        maxHeap.equals(DEFAULT_HEAP)
-                                ? SMALL_HEAP_GC_OPTIONS
-                                : LARGE_HEAP_GC_OPTIONS);
+        List<String> options = new ArrayList<>(GC_OPTIONS);
         options.add("-Xmx" + maxHeap);
         List<String> arguments =
                 new ArrayList<>(
