@@ -1,8 +1,5 @@
 package dev.portolan.chaos.e2e;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -24,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +43,6 @@ final class LabFederation implements AutoCloseable {
     private static final Duration EVENTUALLY_TIMEOUT = Duration.ofMinutes(2);
 
     private final boolean startedHere;
-
 
     private LabFederation(boolean startedHere) {
         this.startedHere = startedHere;
@@ -135,19 +133,28 @@ final class LabFederation implements AutoCloseable {
     }
 
     /** Installs the volume agents in all members, unless they have them. */
-void enableVolumes() {
-inEachMember(name -> {
-if (member(name).in("portolan-system").run("get", "daemonsets", "-o", "name").isEmpty()) {
-join(name, "--volumes").success();
-}});
-}
+    void enableVolumes() {
+        inEachMember(name -> {
+            if (member(name)
+                    .in("portolan-system")
+                    .run("get", "daemonsets", "-o", "name")
+                    .isEmpty()) {
+                join(name, "--volumes").success();
+            }
+        });
+    }
 
-/** Runs an action for all members at once, and waits for it. */
-static void inEachMember(Consumer<String> action) {
-MEMBERS.stream().map(name -> CompletableFuture.runAsync(() -> action.accept(name), Thread::startVirtualThread)).toList().forEach(CompletableFuture::join);
-}
+    /** Runs an action for all members at once, and waits for it. */
+    static void inEachMember(Consumer<String> action) {
+        MEMBERS.stream()
+                .map(name ->
+                        CompletableFuture.runAsync(
+                                () -> action.accept(name), Thread::startVirtualThread))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
 
-/** Runs a command that takes a member's name and its administrator's kubeconfig. */
+    /** Runs a command that takes a member's name and its administrator's kubeconfig. */
     CommandResult asMemberAdmin(String command, String member, String... options) {
         return portolan(
                 Stream.concat(
