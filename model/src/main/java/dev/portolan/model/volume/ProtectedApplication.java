@@ -66,8 +66,9 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param primary the member that has write access, if any
      * @param epoch the fencing epoch, which increases with each change of primary
      * @param replicas the state of each copy
-     * @param phase {@code Protecting}, {@code Protected}, {@code FailingOver}, {@code FailingBack}
-     *     or {@code Fenced}
+     * @param phase {@code Protecting}, {@code Protected}, {@code FailingOver}, {@code FailingBack},
+     *     {@code Fenced} or {@code FencingUnverified}
+     * @param target the member that becomes primary as soon as the workload's pod runs there
      */
     public record Status(
             Optional<ClusterName> primary,
@@ -75,9 +76,17 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             String phase,
             String reason,
             List<Replica> replicas,
-            List<Condition> conditions) {
+            List<Condition> conditions,
+            Optional<ClusterName> target) {
         public static final Status EMPTY =
-                new Status(Optional.empty(), Epoch.NONE, "", "", List.of(), List.of());
+                new Status(
+                        Optional.empty(),
+                        Epoch.NONE,
+                        "",
+                        "",
+                        List.of(),
+                        List.of(),
+                        Optional.empty());
 
         public Status {
             primary = primary == null ? Optional.empty() : primary;
@@ -86,6 +95,32 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             reason = reason == null ? "" : reason;
             replicas = Json.listOrEmpty(replicas);
             conditions = Json.listOrEmpty(conditions);
+            target = target == null ? Optional.empty() : target;
+        }
+
+        /** Returns the member on which the workload must run: the target, or else the primary. */
+        public Optional<ClusterName> workloadMember() {
+            return target.or(() -> primary);
+        }
+
+        public Status withPrimary(Optional<ClusterName> newPrimary, Epoch newEpoch) {
+            return new Status(newPrimary, newEpoch, phase, reason, replicas, conditions, target);
+        }
+
+        public Status withPhase(String newPhase, String newReason) {
+            return new Status(primary, epoch, newPhase, newReason, replicas, conditions, target);
+        }
+
+        public Status withReplicas(List<Replica> newReplicas) {
+            return new Status(primary, epoch, phase, reason, newReplicas, conditions, target);
+        }
+
+        public Status withConditions(List<Condition> newConditions) {
+            return new Status(primary, epoch, phase, reason, replicas, newConditions, target);
+        }
+
+        public Status withTarget(Optional<ClusterName> newTarget) {
+            return new Status(primary, epoch, phase, reason, replicas, conditions, newTarget);
         }
     }
 

@@ -33,6 +33,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     public enum Role {
         /** Has write access during the epoch, and takes and sends snapshots. */
         Primary,
+        /** Has the grant of the epoch, and waits until earlier primaries are fenced. */
+        Candidate,
         /** Receives snapshots. Its volumes are not mounted. */
         Secondary
     }
@@ -50,9 +52,11 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
      * @param sendTo the agents to which a primary sends snapshots
      * @param intervalSeconds the interval between snapshots
      * @param leaseSeconds the time for which a primary may write after each lease renewal
-     * @param renewed a counter that increases with each renewal of the primary's lease
+     * @param renewed the control cluster's vote: the latest {@link LeaseStatus#request} that it
+     *     granted
      * @param primary the epoch's primary, which is the only accepted sender of snapshots
      * @param storage the templates for claims that do not exist yet
+     * @param lease the terms under which this member renews its lease; only for a primary
      */
     public record Spec(
             String group,
@@ -66,7 +70,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             long leaseSeconds,
             long renewed,
             Optional<ClusterName> primary,
-            List<ClaimStorage> storage) {
+            List<ClaimStorage> storage,
+            Optional<LeaseTerms> lease) {
         public Spec {
             claims = Json.listOrEmpty(claims);
             claims.forEach(VolumeGroup::requireClaimName);
@@ -74,10 +79,80 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             sendTo = Json.listOrEmpty(sendTo);
             primary = primary == null ? Optional.empty() : primary;
             storage = Json.listOrEmpty(storage);
+            lease = lease == null ? Optional.empty() : lease;
+        }
+
+        /** Returns a spec that only assigns a role. */
+        public static Spec of(GroupName group, Role role, List<String> claims, Epoch epoch) {
+            return new Spec(
+                    group.toString(),
+                    role,
+                    claims,
+                    epoch,
+                    new Term(0),
+                    Optional.empty(),
+                    List.of(),
+                    0,
+                    0,
+                    0,
+                    Optional.empty(),
+                    List.of(),
+                    Optional.empty());
+        }
+
+        public Spec withTerm(Term newTerm) {
+            return new Spec(
+                    group,
+                    role,
+                    claims,
+                    epoch,
+                    newTerm,
+                    promote,
+                    sendTo,
+                    intervalSeconds,
+                    leaseSeconds,
+                    renewed,
+                    primary,
+                    storage,
+                    lease);
+        }
+
+        public Spec withPrimary(Optional<ClusterName> newPrimary) {
+            return new Spec(
+                    group,
+                    role,
+                    claims,
+                    epoch,
+                    term,
+                    promote,
+                    sendTo,
+                    intervalSeconds,
+                    leaseSeconds,
+                    renewed,
+                    newPrimary,
+                    storage,
+                    lease);
+        }
+
+        public Spec withLease(Optional<LeaseTerms> newLease, long newRenewed) {
+            return new Spec(
+                    group,
+                    role,
+                    claims,
+                    epoch,
+                    term,
+                    promote,
+                    sendTo,
+                    intervalSeconds,
+                    leaseSeconds,
+                    newRenewed,
+                    primary,
+                    storage,
+                    newLease);
         }
     }
 
-    /** The address of an agent that receives snapshots. */
+    /** The address at which a member's agent receives snapshots or lease requests. */
     public record Target(ClusterName member, String address, int port) {}
 
     /**
@@ -116,6 +191,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
      * @param message the reason why the agent cannot perform its role; otherwise empty
      * @param generationEpoch the epoch in which that snapshot was taken
      * @param stepDown present once a demoted primary has stopped writing
+     * @param witnessPort the port on which the agent votes on the primary's lease
      */
     public record Status(
             Epoch epochSeen,
@@ -127,7 +203,10 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             int receiverPort,
             String message,
             Epoch generationEpoch,
-            Optional<StepDown> stepDown) {
+            Optional<StepDown> stepDown,
+            int witnessPort,
+            LeaseStatus lease,
+            Host host) {
         public static final Status EMPTY =
                 new Status(
                         Epoch.NONE,
@@ -139,7 +218,10 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                         0,
                         "",
                         Epoch.NONE,
-                        Optional.empty());
+                        Optional.empty(),
+                        0,
+                        LeaseStatus.NONE,
+                        Host.NONE);
 
         public Status {
             epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
@@ -149,6 +231,166 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             message = message == null ? "" : message;
             generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
             stepDown = stepDown == null ? Optional.empty() : stepDown;
+            lease = lease == null ? LeaseStatus.NONE : lease;
+            host = host == null ? Host.NONE : host;
+        }
+
+        public Status withFencing(
+                Epoch newEpochSeen, boolean newWritable, Optional<StepDown> newStepDown) {
+            return new Status(
+                    newEpochSeen,
+                    newWritable,
+                    generation,
+                    cutTime,
+                    verified,
+                    sent,
+                    receiverPort,
+                    message,
+                    generationEpoch,
+                    newStepDown,
+                    witnessPort,
+                    lease,
+                    host);
+        }
+
+        public Status withGeneration(
+                Epoch newGenerationEpoch,
+                Generation newGeneration,
+                Optional<Instant> newCutTime,
+                boolean newVerified) {
+            return new Status(
+                    epochSeen,
+                    writable,
+                    newGeneration,
+                    newCutTime,
+                    newVerified,
+                    sent,
+                    receiverPort,
+                    message,
+                    newGenerationEpoch,
+                    stepDown,
+                    witnessPort,
+                    lease,
+                    host);
+        }
+
+        public Status withTransfers(int newReceiverPort, List<TargetProgress> newSent) {
+            return new Status(
+                    epochSeen,
+                    writable,
+                    generation,
+                    cutTime,
+                    verified,
+                    newSent,
+                    newReceiverPort,
+                    message,
+                    generationEpoch,
+                    stepDown,
+                    witnessPort,
+                    lease,
+                    host);
+        }
+
+        public Status withMessage(String newMessage) {
+            return new Status(
+                    epochSeen,
+                    writable,
+                    generation,
+                    cutTime,
+                    verified,
+                    sent,
+                    receiverPort,
+                    newMessage,
+                    generationEpoch,
+                    stepDown,
+                    witnessPort,
+                    lease,
+                    host);
+        }
+
+        public Status withWitnessPort(int newWitnessPort) {
+            return new Status(
+                    epochSeen,
+                    writable,
+                    generation,
+                    cutTime,
+                    verified,
+                    sent,
+                    receiverPort,
+                    message,
+                    generationEpoch,
+                    stepDown,
+                    newWitnessPort,
+                    lease,
+                    host);
+        }
+
+        public Status withLease(LeaseStatus newLease) {
+            return new Status(
+                    epochSeen,
+                    writable,
+                    generation,
+                    cutTime,
+                    verified,
+                    sent,
+                    receiverPort,
+                    message,
+                    generationEpoch,
+                    stepDown,
+                    witnessPort,
+                    newLease,
+                    host);
+        }
+
+        public Status withHost(Host newHost) {
+            return new Status(
+                    epochSeen,
+                    writable,
+                    generation,
+                    cutTime,
+                    verified,
+                    sent,
+                    receiverPort,
+                    message,
+                    generationEpoch,
+                    stepDown,
+                    witnessPort,
+                    lease,
+                    newHost);
+        }
+    }
+
+    /**
+     * A primary's report on its lease.
+     *
+     * @param version the version of the terms in use; the agent never uses a lower one again
+     * @param seconds the duration of a lease under those terms
+     * @param request a random number that asks for the control cluster's vote, or 0
+     */
+    public record LeaseStatus(long version, long seconds, long request) {
+        public static final LeaseStatus NONE = new LeaseStatus(0, 0, 0);
+    }
+
+    /**
+     * The node that owns the group in this member.
+     *
+     * @param address the address at which peers reach the agent; if empty, they use the member's
+     *     gateway or the host of its API server
+     * @param awaitingPod whether a new primary needs the workload's pod to mount the claims before
+     *     it can restore them
+     * @param unguarded the reason why the fence does not cover some pod that uses the claims;
+     *     otherwise empty
+     * @param writer the epoch in which this node last wrote the volumes
+     */
+    public record Host(
+            String node, String address, boolean awaitingPod, String unguarded, Epoch writer) {
+        public static final Host NONE = new Host("", "", false, "", Epoch.NONE);
+
+        public Host {
+            node = node == null ? "" : node;
+            address = address == null ? "" : address;
+            unguarded = unguarded == null ? "" : unguarded;
+            writer = writer == null ? Epoch.NONE : writer;
         }
     }
 

@@ -6,7 +6,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 
-/** The socket factory for transfers between volume agents. */
+/** The socket factory for transfers and lease requests between volume agents. */
 public interface AgentNetwork {
     /**
      * Connects to a peer, with {@code timeout} as the read timeout. The caller closes the socket.
@@ -16,6 +16,9 @@ public interface AgentNetwork {
     /** Opens the listener for incoming transfers. The caller closes it. */
     ServerSocket listen() throws IOException;
 
-    /** Returns the port at which peers reach {@code bound}. Called once, after {@link #listen}. */
+    /** Opens the listener for lease requests, on another port. The caller closes it. */
+    ServerSocket listenAsWitness() throws IOException;
+
+    /** Returns the port at which peers reach {@code bound}. Called once for each listener. */
     int advertisedPort(ServerSocket bound);
 }

@@ -142,6 +142,7 @@ public record EpochLedger(
         }
         return switch (role.get()) {
             case Primary -> nextPrimaryAction(promote);
+            case Candidate -> new AgentAction.Wait("waiting until earlier primaries are fenced");
             case Secondary -> {
                 if (writer.equals(Epoch.NONE)) {
                     yield new AgentAction.ServeAsSecondary();

@@ -235,7 +235,10 @@ final class GroupAgent {
                 receiverPort,
                 statusMessage(denial),
                 newest.map(manifest -> manifest.id().epoch()).orElse(Epoch.NONE),
-                current.stepDown());
+                current.stepDown(),
+                0,
+                VolumeGroup.LeaseStatus.NONE,
+                VolumeGroup.Host.NONE);
     }
 
     private String statusMessage(Optional<String> denial) {

@@ -16,5 +16,7 @@ public enum ProtectionPhase {
     /**
      * The primary's cluster is not ready and no failover has started. No other member may write.
      */
-    Fenced
+    Fenced,
+    /** A failover has stopped, because nothing proves that the old primary no longer writes. */
+    FencingUnverified
 }

@@ -89,11 +89,13 @@ final class VolumeGroupSpecs {
         return effects;
     }
 
+    /** Ignores the leader's term, so that a leader change alone causes no write. */
     private Optional<ReplicationEffect> applyIfChanged(ClusterName member, Spec desired) {
         VolumeGroup volumeGroup = group.volumeGroups().get(member);
         if (volumeGroup != null
                 && (volumeGroup.spec().epoch().compareTo(grant.epoch()) > 0
-                        || withTermOf(desired, volumeGroup.spec()).equals(volumeGroup.spec()))) {
+                        || desired.withTerm(volumeGroup.spec().term())
+                                .equals(volumeGroup.spec()))) {
             return Optional.empty();
         }
         return Optional.of(applySpec(member, desired));
@@ -101,23 +103,6 @@ final class VolumeGroupSpecs {
 
     private ReplicationEffect applySpec(ClusterName member, Spec spec) {
         return new ReplicationEffect.ApplySpec(member, group.name(), spec);
-    }
-
-    /** Copies the leader term from {@code other}, so that a leader change alone causes no write. */
-    private static Spec withTermOf(Spec spec, Spec other) {
-        return new Spec(
-                spec.group(),
-                spec.role(),
-                spec.claims(),
-                spec.epoch(),
-                other.term(),
-                spec.promote(),
-                spec.sendTo(),
-                spec.intervalSeconds(),
-                spec.leaseSeconds(),
-                spec.renewed(),
-                spec.primary(),
-                spec.storage());
     }
 
     private Spec desiredSpec(ClusterName member, Role role) {
@@ -135,7 +120,8 @@ final class VolumeGroupSpecs {
                 context.leaseTtl().toSeconds(),
                 0,
                 Optional.of(grant.primary()),
-                storageOn(member));
+                storageOn(member),
+                Optional.empty());
     }
 
     private List<Target> targets() {
@@ -147,7 +133,7 @@ final class VolumeGroupSpecs {
                 targets.add(
                         new Target(
                                 replica,
-                                receiverAddress(member),
+                                receiverAddress(member, volumeGroup.status()),
                                 volumeGroup.status().receiverPort()));
             } else {
                 // Keep a target that is temporarily unreachable.
@@ -165,8 +151,14 @@ final class VolumeGroupSpecs {
                 .findFirst();
     }
 
-    /** Returns the host of a member's volume agent: its gateway, or else its API server's host. */
-    private static String receiverAddress(MemberCluster member) {
+    /**
+     * Returns the host of a member's volume agent: the address that it reports, or else the
+     * member's gateway, or else its API server's host.
+     */
+    static String receiverAddress(MemberCluster member, VolumeGroup.Status status) {
+        if (!status.host().address().isEmpty()) {
+            return status.host().address();
+        }
         return member.spec()
                 .gateway()
                 .map(Gateway::address)

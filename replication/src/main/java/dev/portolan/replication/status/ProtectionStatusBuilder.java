@@ -7,6 +7,7 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ProtectedApplication.Replica;
 import dev.portolan.model.volume.ProtectedApplication.Status;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.RecoveryContext;
@@ -70,13 +71,42 @@ public final class ProtectionStatusBuilder {
         conditions =
                 fencedCondition(decisions, primary.or(before::primary).isPresent(), now)
                         .mergeInto(conditions);
-        return new Status(
-                primary.or(before::primary),
-                epoch,
-                worst.phase().name(),
-                worst.reason(),
-                replicas,
-                conditions);
+        return before.withPrimary(primary.or(before::primary), epoch)
+                .withPhase(worst.phase().name(), worst.reason())
+                .withReplicas(replicas)
+                .withConditions(conditions)
+                .withTarget(
+                        target(view, before)
+                                .filter(member ->
+                                        !primary.or(before::primary).equals(Optional.of(member))));
+    }
+
+    /**
+     * Returns the member to which the workload must move before that member can become writable.
+     * All groups must be granted to it. It stays the target after its agent has found the pod.
+     */
+    private static Optional<ClusterName> target(ApplicationView view, Status before) {
+        List<Optional<ClusterName>> granted =
+                view.groups().stream()
+                        .map(group -> group.grant().map(Grant::primary))
+                        .distinct()
+                        .toList();
+        if (granted.size() != 1) {
+            return Optional.empty();
+        }
+        return before.target().equals(granted.getFirst())
+                        || view.groups().stream().anyMatch(ProtectionStatusBuilder::awaitsPod)
+                ? granted.getFirst()
+                : Optional.empty();
+    }
+
+    private static boolean awaitsPod(ApplicationView.GroupView group) {
+        Grant grant = group.grant().orElseThrow();
+        VolumeGroup primary = group.volumeGroups().get(grant.primary());
+        return primary != null
+                && primary.spec().role() == VolumeGroup.Role.Primary
+                && primary.status().epochSeen().equals(grant.epoch())
+                && primary.status().host().awaitingPod();
     }
 
     /** Returns the status while the policy is missing: nothing is checked, so nothing is True. */
@@ -90,13 +120,8 @@ public final class ProtectionStatusBuilder {
             conditions =
                     new Condition(type, "Unknown", "NoPolicy", message, now).mergeInto(conditions);
         }
-        return new Status(
-                before.primary(),
-                before.epoch(),
-                ProtectionPhase.Protecting.name(),
-                message,
-                before.replicas(),
-                conditions);
+        return before.withPhase(ProtectionPhase.Protecting.name(), message)
+                .withConditions(conditions);
     }
 
     /**
@@ -135,6 +160,7 @@ public final class ProtectionStatusBuilder {
                         case FailingBack -> 2;
                         case FailingOver -> 3;
                         case Fenced -> 4;
+                        case FencingUnverified -> 5;
                     });
 
     /** Returns the member on which all groups are writable, or empty if there is no such member. */

@@ -31,29 +31,27 @@ public record ProtectionStatusChange(Status before, Status after) {
     }
 
     private static Status withoutVolatileFields(Status status) {
-        return new Status(
-                status.primary(),
-                status.epoch(),
-                status.phase(),
-                "",
-                status.replicas().stream()
-                        .map(replica ->
-                                new Replica(
-                                        replica.member(),
-                                        Generation.NONE,
-                                        Optional.empty(),
-                                        Optional.empty(),
-                                        replica.verified()))
-                        .toList(),
-                status.conditions().stream()
-                        .map(condition ->
-                                new Condition(
-                                        condition.type(),
-                                        condition.status(),
-                                        condition.reason(),
-                                        "",
-                                        Instant.EPOCH))
-                        .toList());
+        return status.withPhase(status.phase(), "")
+                .withReplicas(
+                        status.replicas().stream()
+                                .map(replica ->
+                                        new Replica(
+                                                replica.member(),
+                                                Generation.NONE,
+                                                Optional.empty(),
+                                                Optional.empty(),
+                                                replica.verified()))
+                                .toList())
+                .withConditions(
+                        status.conditions().stream()
+                                .map(condition ->
+                                        new Condition(
+                                                condition.type(),
+                                                condition.status(),
+                                                condition.reason(),
+                                                "",
+                                                Instant.EPOCH))
+                                .toList());
     }
 
     /** Returns the events for a changed primary, list of replicas, or phase. */
@@ -85,7 +83,9 @@ public record ProtectionStatusChange(Status before, Status after) {
                             "replicating to " + replicaMembers(after)));
         }
         if (!after.phase().equals(before.phase())) {
-            boolean isWarning = after.phase().equals(ProtectionPhase.Fenced.name());
+            boolean isWarning =
+                    after.phase().equals(ProtectionPhase.Fenced.name())
+                            || after.phase().equals(ProtectionPhase.FencingUnverified.name());
             events.add(
                     new ReplicationEffect.RecordEvent(
                             isWarning ? Severity.Warning : Severity.Normal,

@@ -28,6 +28,7 @@ import java.util.Set;
  * @param verdicts the scheduler's verdict on each cluster; empty if no placement policy selects the
  *     workload
  * @param members all member clusters, by name
+ * @param attestedStopped the former primary that, as a person has attested, no longer writes
  */
 public record ApplicationView(
         ProtectedApplication application,
@@ -35,7 +36,8 @@ public record ApplicationView(
         Optional<Placement> placement,
         List<PlacementVerdict> verdicts,
         Map<ClusterName, MemberCluster> members,
-        List<GroupView> groups) {
+        List<GroupView> groups,
+        Optional<ClusterName> attestedStopped) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);
         members = Map.copyOf(members);

@@ -99,7 +99,8 @@ public final class ApplicationViewReader {
                 workload.map(document -> verdictCache.get(workloadKey(ref), document))
                         .orElse(List.of()),
                 clusters,
-                groups);
+                groups,
+                Optional.empty());
     }
 
     /**

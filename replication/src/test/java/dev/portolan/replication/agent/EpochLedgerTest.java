@@ -2,13 +2,12 @@ package dev.portolan.replication.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
 
@@ -133,18 +132,10 @@ class EpochLedgerTest {
     }
 
     private static VolumeGroup.Spec spec(Role role, long epoch) {
-        return new VolumeGroup.Spec(
-                "shop/orders/data",
+        return VolumeGroup.Spec.of(
+                GroupName.parse("shop/orders/data"),
                 role,
                 List.of("data-orders-0"),
-                new Epoch(epoch),
-                new Term(1),
-                Optional.empty(),
-                List.of(),
-                1,
-                4,
-                0,
-                Optional.of(new ClusterName("fra")),
-                List.of());
+                new Epoch(epoch));
     }
 }

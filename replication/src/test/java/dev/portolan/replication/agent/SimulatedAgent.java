@@ -358,7 +358,10 @@ public final class SimulatedAgent {
                 7070,
                 "",
                 newest.map(snapshot -> snapshot.id().epoch()).orElse(Epoch.NONE),
-                ledger().stepDown());
+                ledger().stepDown(),
+                0,
+                VolumeGroup.LeaseStatus.NONE,
+                VolumeGroup.Host.NONE);
     }
 
     private EpochLedger ledger() {

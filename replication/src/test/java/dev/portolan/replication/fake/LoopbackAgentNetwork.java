@@ -29,4 +29,9 @@ final class LoopbackAgentNetwork implements AgentNetwork {
     public int advertisedPort(ServerSocket bound) {
         return bound.getLocalPort();
     }
+
+    @Override
+    public ServerSocket listenAsWitness() throws IOException {
+        return listen();
+    }
 }

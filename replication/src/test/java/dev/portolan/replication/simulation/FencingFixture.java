@@ -76,6 +76,7 @@ final class FencingFixture {
                         .map(name -> new PlacementVerdict(name, 0, 1, 0, List.of(), "", ""))
                         .toList(),
                 members,
-                List.of(group));
+                List.of(group),
+                Optional.empty());
     }
 }

@@ -31,13 +31,8 @@ import java.util.Optional;
  */
 class ProtectionStatusBuilderTest {
     private static final ProtectedApplication.Status CONFIRMED =
-            new ProtectedApplication.Status(
-                    Optional.of(new ClusterName("fra")),
-                    new Epoch(1),
-                    "",
-                    "",
-                    List.of(),
-                    List.of());
+            ProtectedApplication.Status.EMPTY.withPrimary(
+                    Optional.of(new ClusterName("fra")), new Epoch(1));
 
     @Test
     void fencedConditionRequiresConfirmationByAnAgent() {
@@ -70,7 +65,8 @@ class ProtectionStatusBuilderTest {
                         Optional.empty(),
                         List.of(),
                         Map.of(),
-                        List.of());
+                        List.of(),
+                        Optional.empty());
         var context =
                 new RecoveryContext(
                         view, policy, new Term(1), new ReconcileTime(Instant.EPOCH, Duration.ZERO));

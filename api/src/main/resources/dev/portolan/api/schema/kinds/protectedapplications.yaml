@@ -53,8 +53,9 @@ spec:
               description: The observed state of replication.
               properties:
                 primary: {$ref: dev.portolan.ClusterName, description: "The member cluster that has write access, if any."}
+                target: {$ref: dev.portolan.ClusterName, description: The member cluster that becomes primary as soon as the workload's pod runs there.}
                 epoch: {type: integer, format: int64, minimum: 0, description: "The fencing epoch, which increases with each change of primary."}
-                phase: {type: string, enum: ["", Protecting, Protected, FailingOver, FailingBack, Fenced], description: The phase of protection or recovery.}
+                phase: {type: string, enum: ["", Protecting, Protected, FailingOver, FailingBack, Fenced, FencingUnverified], description: The phase of protection or recovery.}
                 reason: {type: string, description: The reason for the current phase.}
                 replicas:
                   type: array

@@ -34,7 +34,7 @@ spec:
               required: [group, role]
               properties:
                 group: {type: string, description: The group as NAMESPACE/APPLICATION/GROUP.}
-                role: {type: string, enum: [Primary, Secondary], description: A Primary has write access and sends snapshots. A Secondary receives them.}
+                role: {type: string, enum: [Primary, Candidate, Secondary], description: A Primary has write access and sends snapshots. A Secondary receives them. A Candidate becomes Primary once earlier primaries are fenced.}
                 claims:
                   type: array
                   description: The group's PersistentVolumeClaims in this namespace.
@@ -57,7 +57,28 @@ spec:
                       port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The agent's port.}
                 intervalSeconds: {type: integer, format: int64, minimum: 0, description: The interval between snapshots.}
                 leaseSeconds: {type: integer, format: int64, minimum: 0, description: The time for which a primary may write after each lease renewal.}
-                renewed: {type: integer, format: int64, minimum: 0, description: A counter that increases with each renewal of the primary's lease.}
+                renewed: {type: integer, format: int64, minimum: 0, description: The control cluster's vote. It repeats the latest status.lease.request that it granted.}
+                lease:
+                  type: object
+                  description: "The terms under which a primary renews its lease. A renewal needs a majority of the primary, the control cluster and the witnesses."
+                  required: [epoch, version, primary, seconds]
+                  properties:
+                    epoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the terms apply.}
+                    version: {type: integer, format: int64, minimum: 0, description: A number that increases with each change of the terms.}
+                    primary: {$ref: dev.portolan.ClusterName, description: The member that holds the lease.}
+                    seconds: {type: integer, format: int64, minimum: 1, description: The time for which the primary may write after it asked for the votes.}
+                    witnesses:
+                      type: array
+                      description: The agents of the replica members that vote.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [member]
+                      items:
+                        type: object
+                        required: [member, address, port]
+                        properties:
+                          member: {$ref: dev.portolan.ClusterName, description: The voting member.}
+                          address: {type: string, description: The agent's address.}
+                          port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The agent's witness port.}
                 primary: {$ref: dev.portolan.ClusterName, description: The primary of this epoch. Snapshots from other members are rejected.}
                 storage:
                   type: array
@@ -109,3 +130,20 @@ spec:
                   properties:
                     epoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the member will never write again.}
                     generation: {type: integer, format: int64, minimum: 0, description: "The final snapshot, taken after the last write."}
+                witnessPort: {type: integer, format: int32, description: The port on which the agent votes on the primary's lease.}
+                lease:
+                  type: object
+                  description: A primary's report on its lease.
+                  properties:
+                    version: {type: integer, format: int64, minimum: 0, description: The version of the terms in use. The agent never uses a lower one again.}
+                    seconds: {type: integer, format: int64, minimum: 0, description: The duration of a lease under those terms.}
+                    request: {type: integer, format: int64, minimum: 0, description: A random number that asks for the control cluster's vote.}
+                host:
+                  type: object
+                  description: The node that owns the group in this member.
+                  properties:
+                    node: {type: string, description: The node's name.}
+                    address: {type: string, description: "The address at which peers reach the agent. If it is empty, they use the member's gateway or the host of its API server."}
+                    awaitingPod: {type: boolean, description: Whether a new primary needs the workload's pod to mount the claims before it can restore them.}
+                    unguarded: {type: string, description: The reason why the fence does not cover some pod that uses the claims.}
+                    writer: {type: integer, format: int64, minimum: 0, description: The epoch in which this node last wrote the volumes.}

@@ -100,17 +100,10 @@ class HttpApisIT {
             VolumeGroup volumeGroup = member.listGroups().getFirst();
             assertThat(volumeGroup.spec().epoch()).isEqualTo(new Epoch(3));
             var status =
-                    new VolumeGroup.Status(
-                            new Epoch(3),
-                            true,
-                            new Generation(9),
-                            Optional.of(NOW),
-                            true,
-                            List.of(),
-                            7070,
-                            "",
-                            new Epoch(3),
-                            Optional.empty());
+                    VolumeGroup.Status.EMPTY
+                            .withFencing(new Epoch(3), true, Optional.empty())
+                            .withGeneration(new Epoch(3), new Generation(9), Optional.of(NOW), true)
+                            .withTransfers(7070, List.of());
             member.writeStatus(volumeGroup, status);
             assertThat(VolumeGroup.read(objects.get(path)).status()).isEqualTo(status);
             assertThat(VolumeGroup.read(objects.get(path)).spec()).isEqualTo(volumeGroup.spec());

@@ -140,7 +140,7 @@ record PlacementRequestFactory(
                 new ReplicaRule(
                         ReplicaRule.Mode.Divide, ReplicaRule.Division.Pack, List.of(), 0, 1);
         VolumeAffinity affinity =
-                application.status().primary().isPresent()
+                application.status().workloadMember().isPresent()
                         ? VolumeAffinity.None
                         : VolumeAffinity.Required;
         return new PlacementPolicy(

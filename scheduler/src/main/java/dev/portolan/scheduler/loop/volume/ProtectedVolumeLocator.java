@@ -33,7 +33,8 @@ public record ProtectedVolumeLocator(
     /**
      * Returns the copies with the primary first, or an empty list if there is no primary. Before
      * any copy exists, a {@code usable} preferred member counts as the primary, because replication
-     * will start there.
+     * will start there. So does the target of a promotion, which needs the pod to restore the
+     * volumes.
      */
     public List<VolumeLocation> locate(WorkloadRef ref, Predicate<ClusterName> usable) {
         Optional<ProtectedApplication> found = applicationFor(ref);
@@ -44,9 +45,9 @@ public record ProtectedVolumeLocator(
         Duration targetRpo = rpoByPolicy.apply(application.spec().policyRef());
         ProtectedApplication.Status status = application.status();
         Optional<ClusterName> primary =
-                status.primary().isEmpty() && status.replicas().isEmpty()
+                status.workloadMember().isEmpty() && status.replicas().isEmpty()
                         ? application.spec().preferredMember().filter(usable)
-                        : status.primary();
+                        : status.workloadMember();
         if (primary.isEmpty()) {
             return List.of();
         }
