@@ -11,8 +11,11 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.StagedGeneration;
+import dev.portolan.replication.generation.WritePause;
 import dev.portolan.replication.mover.GenerationReceiver;
 import dev.portolan.replication.mover.GenerationSender;
+import dev.portolan.replication.mover.PeerAuthority;
+import dev.portolan.replication.mover.PeerTls;
 import dev.portolan.replication.mover.ReceiverPolicy;
 
 import java.io.IOException;
@@ -40,6 +43,8 @@ import java.util.stream.Stream;
  */
 public final class VolumesSuite implements BenchmarkSuite {
     private static final GroupName GROUP = new GroupName(new Namespace("bench"), "db", "data");
+    private static final ClusterName MEMBER = new ClusterName("fra");
+    private static final PeerTls TLS = PeerAuthority.create(Instant.now()).issue(MEMBER).tls();
     private static final Epoch EPOCH = new Epoch(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MEBIBYTE = 1 << 20;
@@ -160,15 +165,17 @@ public final class VolumesSuite implements BenchmarkSuite {
                     Files.createDirectories(root.resolve("volume")),
                     GenerationStore.open(GROUP, root.resolve("source")),
                     listener,
-                    GenerationReceiver.start(
-                            listener, hello -> acceptAll, Optional.empty(), TIMEOUT));
+                    GenerationReceiver.start(listener, hello -> acceptAll, TLS, TIMEOUT));
         }
 
         CopyResult replicate(long number) throws IOException {
             GenerationId id = new GenerationId(EPOCH, new Generation(number));
             long start = System.nanoTime();
             try (StagedGeneration staged =
-                            source.stageSnapshot(id, Instant.EPOCH, Map.of("data", volume));
+                            source.stageSnapshot(
+                                    id,
+                                    Map.of("data", volume),
+                                    WritePause.stoppedAt(Instant.EPOCH));
                     Socket socket =
                             new Socket(listener.getInetAddress(), listener.getLocalPort())) {
                 final double frozenSeconds = secondsSince(start);
@@ -177,8 +184,8 @@ public final class VolumesSuite implements BenchmarkSuite {
                 socket.setSoTimeout((int) TIMEOUT.toMillis());
                 long transferStart = System.nanoTime();
                 GenerationSender.TransferStats transfer =
-                        new GenerationSender(new ClusterName("fra"), Optional.empty())
-                                .send(socket, source, staged.manifest(), EPOCH);
+                        new GenerationSender(MEMBER, TLS)
+                                .send(socket, MEMBER, source, staged.manifest(), EPOCH);
                 return new CopyResult(
                         frozenSeconds, snapshotSeconds, secondsSince(transferStart), transfer);
             }

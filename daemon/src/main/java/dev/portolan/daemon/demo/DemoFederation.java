@@ -13,7 +13,7 @@ import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.replication.agent.VolumeAgentOptions;
-import dev.portolan.replication.mover.SharedKey;
+import dev.portolan.replication.mover.PeerAuthority;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
 import dev.portolan.simulator.SimulatedFleetSpec;
@@ -162,8 +162,7 @@ public final class DemoFederation implements AutoCloseable {
         VolumeAgentProgram.ControlAccess controlAccess =
                 new VolumeAgentProgram.ControlAccess(
                         controlUrl, firstNode.authority().certificatePem(), token);
-        VolumeAgentOptions agentOptions =
-                VolumeAgentOptions.DEMO.withKey(new SharedKey(randomSecret()));
+        PeerAuthority authority = PeerAuthority.create(clock.instant());
         fleet.members()
                 .forEach(member -> {
                     member.install(new MemberAgentProgram(clock));
@@ -171,7 +170,7 @@ public final class DemoFederation implements AutoCloseable {
                             new VolumeAgentProgram(
                                     controlAccess,
                                     files.agents().resolve(member.name().value()),
-                                    agentOptions,
+                                    VolumeAgentOptions.demo(authority.issue(member.name()).tls()),
                                     clock));
                 });
     }

@@ -16,7 +16,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.replication.agent.VolumeAgentOptions;
-import dev.portolan.replication.mover.SharedKey;
+import dev.portolan.replication.mover.PeerAuthority;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
 import dev.portolan.simulator.SimulatedFleetSpec;
@@ -119,12 +119,11 @@ public final class TestFederation implements AutoCloseable {
                         URI.create("https://" + plan.controlAddress() + ":" + control.getPort()),
                         first.authority().certificatePem(),
                         token);
-        byte[] secret = new byte[32];
-        random.nextBytes(secret);
-        VolumeAgentOptions agentOptions = VolumeAgentOptions.DEMO.withKey(new SharedKey(secret));
+        PeerAuthority authority = PeerAuthority.create(clock.instant());
         for (SimulatedCluster member : fleet.members()) {
             Path dataDirectory = files.agents().resolve(member.name().value());
             member.install(new MemberAgentProgram(clock));
+            var agentOptions = VolumeAgentOptions.demo(authority.issue(member.name()).tls());
             member.install(new VolumeAgentProgram(access, dataDirectory, agentOptions, clock));
         }
     }

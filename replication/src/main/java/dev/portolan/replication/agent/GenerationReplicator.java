@@ -53,7 +53,7 @@ final class GenerationReplicator {
         this.store = store;
         this.network = network;
         this.options = options;
-        sender = new GenerationSender(self, options.key());
+        sender = new GenerationSender(self, options.tls());
     }
 
     /**
@@ -99,7 +99,7 @@ final class GenerationReplicator {
                                 new InetSocketAddress(target.address(), target.port()),
                                 options.transferTimeout())) {
             GenerationSender.TransferStats stats =
-                    sender.send(socket, store, pin.manifest(), epoch);
+                    sender.send(socket, target.member(), store, pin.manifest(), epoch);
             sent = pin.manifest().id();
             LOG.debug(
                     "event=generation-sent group={} id={} to={} pages={} bytes={}",

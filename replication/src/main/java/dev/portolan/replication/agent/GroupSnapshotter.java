@@ -52,21 +52,13 @@ final class GroupSnapshotter {
                         .orElse(true);
     }
 
-    /**
-     * Takes a snapshot and returns its number. Writes are frozen during the copy, but not during
-     * the fsync.
-     */
+    /** Takes a snapshot and returns its number. Writes are frozen only for the last step. */
     Generation takeSnapshot(VolumeGroup volumeGroup, Epoch epoch) {
         Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
         Generation number = nextGeneration(volumeGroup.spec().promote().orElse(Generation.NONE));
         var id = new GenerationId(epoch, number);
         StagedGeneration staged =
-                gate.whileFrozen(() -> {
-                    // Read the clock during the freeze, so the snapshot has every write before this
-                    // time.
-                    Instant snapshotTime = ports.clock().wall().instant();
-                    return generations.store().stageSnapshot(id, snapshotTime, directories);
-                });
+                generations.store().stageSnapshot(id, directories, gate::pauseWrites);
         try (staged) {
             generations.commit(staged);
         }

@@ -2,12 +2,12 @@ package dev.portolan.replication.agent;
 
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.WriteGate;
+import dev.portolan.replication.generation.WritePause;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -65,22 +65,20 @@ final class GroupWriteGate {
         }
     }
 
-    /** Runs an action while no write is in flight or can start. */
-    <T> T whileFrozen(Supplier<T> action) {
+    /** Waits for the writes in flight, and blocks new ones until this thread closes the result. */
+    WritePause.Paused pauseWrites() {
         lock.writeLock().lock();
-        try {
-            return action.get();
-        } finally {
-            lock.writeLock().unlock();
-        }
+        return WritePause.crashConsistent(clock.wall().instant(), lock.writeLock()::unlock);
     }
 
     /** Updates the fence while writes are frozen. */
     void updateWhileFrozen(UnaryOperator<WriteFence> change) {
-        whileFrozen(() -> {
+        lock.writeLock().lock();
+        try {
             update(change);
-            return fence;
-        });
+        } finally {
+            lock.writeLock().unlock();
+        }
     }
 
     /** Updates the fence without waiting for writes or snapshots. Used for lease renewals. */

@@ -67,7 +67,7 @@ public final class VolumeAgent implements AutoCloseable {
         advertisedPort = ports.network().advertisedPort(listener);
         receiver =
                 GenerationReceiver.start(
-                        listener, this::admit, options.key(), options.transferTimeout());
+                        listener, this::admit, options.tls(), options.transferTimeout());
     }
 
     /**

@@ -1,9 +1,8 @@
 package dev.portolan.replication.agent;
 
-import dev.portolan.replication.mover.SharedKey;
+import dev.portolan.replication.mover.PeerTls;
 
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Options of a volume agent.
@@ -12,34 +11,30 @@ import java.util.Optional;
  * @param writeMargin the time before lease expiry in which no write may start
  * @param freezeTimeout the time that a write waits for a snapshot before it is denied
  * @param transferTimeout the idle timeout of a transfer
- * @param key the key with which agents authenticate each other; if empty, any client that reaches
- *     the port is trusted
+ * @param tls the credentials with which this member's agents authenticate to their peers
  */
 public record VolumeAgentOptions(
         Duration pollInterval,
         Duration writeMargin,
         Duration freezeTimeout,
         Duration transferTimeout,
-        Optional<SharedKey> key) {
-    public static final VolumeAgentOptions DEFAULTS =
-            new VolumeAgentOptions(
-                    Duration.ofSeconds(1),
-                    Duration.ofMillis(500),
-                    Duration.ofSeconds(30),
-                    Duration.ofSeconds(20),
-                    Optional.empty());
-
-    /** Timings for the demo: the agent polls five times per second. */
-    public static final VolumeAgentOptions DEMO =
-            new VolumeAgentOptions(
-                    Duration.ofMillis(200),
-                    Duration.ofMillis(200),
-                    Duration.ofSeconds(10),
-                    Duration.ofSeconds(5),
-                    Optional.empty());
-
-    public VolumeAgentOptions withKey(SharedKey newKey) {
+        PeerTls tls) {
+    public static VolumeAgentOptions defaults(PeerTls tls) {
         return new VolumeAgentOptions(
-                pollInterval, writeMargin, freezeTimeout, transferTimeout, Optional.of(newKey));
+                Duration.ofSeconds(1),
+                Duration.ofMillis(500),
+                Duration.ofSeconds(30),
+                Duration.ofSeconds(20),
+                tls);
+    }
+
+    /** Returns the timings for the demo: the agent polls five times per second. */
+    public static VolumeAgentOptions demo(PeerTls tls) {
+        return new VolumeAgentOptions(
+                Duration.ofMillis(200),
+                Duration.ofMillis(200),
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(5),
+                tls);
     }
 }

@@ -24,12 +24,17 @@ import java.util.TreeSet;
  * on the wire.
  *
  * @param snapshotTime the time at which writes were frozen, on the primary's wall clock
+ * @param applicationConsistent true if the application flushed its state before the snapshot
  * @param entries the entries, with directories before their contents
  */
 public record GenerationManifest(
-        GroupName group, GenerationId id, Instant snapshotTime, List<ManifestEntry> entries) {
+        GroupName group,
+        GenerationId id,
+        Instant snapshotTime,
+        boolean applicationConsistent,
+        List<ManifestEntry> entries) {
     /** The version of the binary encoding. */
-    static final int VERSION = 1;
+    static final int VERSION = 2;
 
     /** The maximum size of an encoded manifest, enough for about 256 GiB of content. */
     public static final int MAX_BYTES = 256 << 20;
@@ -85,6 +90,7 @@ public record GenerationManifest(
             out.writeLong(id.epoch().value());
             out.writeLong(id.number().value());
             out.writeLong(snapshotTime.toEpochMilli());
+            out.writeBoolean(applicationConsistent);
             out.writeInt(PageDigests.PAGE_BYTES);
             out.writeInt(entries.size());
             for (ManifestEntry entry : entries) {
@@ -143,6 +149,7 @@ public record GenerationManifest(
             GroupName group = GroupName.parse(in.readUTF());
             var id = new GenerationId(new Epoch(in.readLong()), new Generation(in.readLong()));
             Instant snapshotTime = Instant.ofEpochMilli(in.readLong());
+            boolean applicationConsistent = in.readBoolean();
             int pageBytes = in.readInt();
             if (pageBytes != PageDigests.PAGE_BYTES) {
                 throw new IOException("unsupported page size in manifest: " + pageBytes + " bytes");
@@ -152,7 +159,7 @@ public record GenerationManifest(
             for (int i = 0; i < count; i++) {
                 entries.add(readEntry(in));
             }
-            return new GenerationManifest(group, id, snapshotTime, entries);
+            return new GenerationManifest(group, id, snapshotTime, applicationConsistent, entries);
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new IOException("invalid manifest: " + e.getMessage(), e);
         }

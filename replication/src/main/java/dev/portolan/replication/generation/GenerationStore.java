@@ -118,20 +118,23 @@ public final class GenerationStore {
     }
 
     /**
-     * Copies the volumes into a staging directory. The caller freezes writes during this call, and
-     * can resume them before {@link StagedGeneration#commit}.
+     * Copies the volumes into a staging directory. Begins the pause once, and ends it before this
+     * call returns.
      *
      * @param claimDirectories the volume directories, by claim name
      */
     public StagedGeneration stageSnapshot(
-            GenerationId id, Instant snapshotTime, Map<String, Path> claimDirectories) {
+            GenerationId id, Map<String, Path> claimDirectories, WritePause pause) {
         Path staging = createStagingDirectory(id);
-        try {
+        try (WritePause.Paused paused = pause.begin()) {
             List<ManifestEntry> entries =
                     new LiveVolumes(claimDirectories)
                             .copyTo(staging.resolve(GenerationLayout.CONTENT));
             return new StagedGeneration(
-                    this, staging, new GenerationManifest(group, id, snapshotTime, entries));
+                    this,
+                    staging,
+                    new GenerationManifest(
+                            group, id, paused.since(), paused.applicationConsistent(), entries));
         } catch (IOException | IllegalArgumentException e) {
             discard(staging);
             throw new ReplicationException("cannot take snapshot " + id + " of " + group, e);
@@ -269,7 +272,10 @@ public final class GenerationStore {
             return target;
         }
         try (StagedGeneration staged =
-                stageSnapshot(new GenerationId(epoch, Generation.NONE), now, claimDirectories)) {
+                stageSnapshot(
+                        new GenerationId(epoch, Generation.NONE),
+                        claimDirectories,
+                        WritePause.stoppedAt(now))) {
             staged.makeDurable();
             layout.rename(staged.directory(), target);
             return target;

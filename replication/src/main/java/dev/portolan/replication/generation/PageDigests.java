@@ -11,7 +11,7 @@ import java.util.Arrays;
 
 /**
  * The 128-bit XXH3 digest of each page of a file. Detects changes and accidental corruption. The
- * hash is not cryptographic; peers are authenticated by the agents' shared key. Immutable.
+ * hash is not cryptographic; peers are authenticated by mutual TLS. Immutable.
  */
 public final class PageDigests {
     /** The unit of comparison and of transfer, in bytes. */

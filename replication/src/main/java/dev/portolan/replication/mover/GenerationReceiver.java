@@ -1,5 +1,6 @@
 package dev.portolan.replication.mover;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationManifest;
 
@@ -20,8 +21,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The server side of the data mover: receives snapshot generations from other members' agents until
@@ -31,30 +35,31 @@ import java.util.concurrent.Semaphore;
 public final class GenerationReceiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationReceiver.class);
 
-    /** Further connections wait in the listen backlog. */
-    static final int MAX_CONNECTIONS = 16;
+    /** Further authenticated connections wait for a free slot. */
+    static final int MAX_TRANSFERS = 16;
+
+    /** A further connection evicts the oldest handshake, so strangers cannot block the peers. */
+    static final int MAX_HANDSHAKES = 64;
 
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(500);
     private static final int MAX_RANGES_PER_FRAME = (1 << 20) / PageRange.ENCODED_BYTES;
 
     private final ServerSocket listener;
     private final ReceiverPolicy policy;
-    private final MoverHandshake handshake;
+    private final PeerTls tls;
     private final Duration timeout;
-    private final Semaphore slots = new Semaphore(MAX_CONNECTIONS);
+    private final Semaphore slots = new Semaphore(MAX_TRANSFERS);
+    private final BlockingQueue<Socket> handshakes = new ArrayBlockingQueue<>(MAX_HANDSHAKES);
     private final Semaphore manifestBudgetBytes = new Semaphore(GenerationManifest.MAX_BYTES);
     private final Set<Socket> openSockets = ConcurrentHashMap.newKeySet();
     private final Thread acceptor;
 
     private GenerationReceiver(
-            ServerSocket listener,
-            ReceiverPolicy policy,
-            Optional<SharedKey> key,
-            Duration timeout) {
+            ServerSocket listener, ReceiverPolicy policy, PeerTls tls, Duration timeout) {
         this.listener = listener;
         this.policy = policy;
         this.timeout = timeout;
-        handshake = new MoverHandshake(key);
+        this.tls = tls;
         acceptor = Thread.ofVirtual().name("generation-receiver").unstarted(this::accept);
     }
 
@@ -64,11 +69,8 @@ public final class GenerationReceiver implements AutoCloseable {
      * @param timeout the idle timeout of a transfer
      */
     public static GenerationReceiver start(
-            ServerSocket listener,
-            ReceiverPolicy policy,
-            Optional<SharedKey> key,
-            Duration timeout) {
-        var receiver = new GenerationReceiver(listener, policy, key, timeout);
+            ServerSocket listener, ReceiverPolicy policy, PeerTls tls, Duration timeout) {
+        var receiver = new GenerationReceiver(listener, policy, tls, timeout);
         receiver.acceptor.start();
         return receiver;
     }
@@ -76,18 +78,17 @@ public final class GenerationReceiver implements AutoCloseable {
     private void accept() {
         while (!listener.isClosed()) {
             try {
-                slots.acquire();
                 Socket socket = listener.accept();
                 openSockets.add(socket);
+                while (!handshakes.offer(socket)) {
+                    Optional.ofNullable(handshakes.poll()).ifPresent(GenerationReceiver::close);
+                }
                 Thread.ofVirtual().name("generation-reception").start(() -> serve(socket));
             } catch (IOException e) {
-                slots.release();
                 if (!listener.isClosed()) {
                     LOG.warn("event=accept-failed reason=\"{}\"", e.getMessage());
                     backOff();
                 }
-            } catch (InterruptedException e) {
-                return;
             }
         }
     }
@@ -101,15 +102,35 @@ public final class GenerationReceiver implements AutoCloseable {
         }
     }
 
-    private void serve(Socket socket) {
-        try (socket;
-                var timedOutput = new WriteTimeoutOutputStream(socket, timeout)) {
-            socket.setSoTimeout((int) timeout.toMillis());
-            socket.setTcpNoDelay(true);
+    private void serve(Socket plain) {
+        try (plain) {
+            plain.setSoTimeout((int) timeout.toMillis());
+            PeerTls.Accepted connection = tls.accept(plain);
+            handshakes.remove(plain);
+            if (!slots.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new IOException(MAX_TRANSFERS + " other transfers are in progress");
+            }
+            try {
+                serve(connection, plain);
+            } finally {
+                slots.release();
+            }
+        } catch (IOException | InterruptedException e) {
+            LOG.info("event=transfer-ended-early reason=\"{}\"", e.getMessage());
+        } finally {
+            handshakes.remove(plain);
+            openSockets.remove(plain);
+        }
+    }
+
+    private void serve(PeerTls.Accepted connection, Socket plain) throws IOException {
+        Socket socket = connection.socket();
+        try (var timedOutput =
+                new WriteTimeoutOutputStream(socket.getOutputStream(), plain, timeout)) {
             var in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
             var out = new DataOutputStream(new BufferedOutputStream(timedOutput));
             try (var manifestReader = new ManifestFrameReader(manifestBudgetBytes)) {
-                receive(in, out, manifestReader);
+                receive(connection.peer(), in, out, manifestReader);
             } catch (TransferRefusedException e) {
                 LOG.info("event=generation-refused reason=\"{}\"", e.getMessage());
                 refuse(out, String.valueOf(e.getMessage()));
@@ -117,11 +138,6 @@ public final class GenerationReceiver implements AutoCloseable {
                 LOG.warn("event=generation-not-stored reason=\"{}\"", e.getMessage());
                 refuse(out, String.valueOf(e.getMessage()));
             }
-        } catch (IOException e) {
-            LOG.info("event=transfer-ended-early reason=\"{}\"", e.getMessage());
-        } finally {
-            openSockets.remove(socket);
-            slots.release();
         }
     }
 
@@ -131,19 +147,25 @@ public final class GenerationReceiver implements AutoCloseable {
     }
 
     private void receive(
-            DataInputStream in, DataOutputStream out, ManifestFrameReader manifestReader)
+            ClusterName peer,
+            DataInputStream in,
+            DataOutputStream out,
+            ManifestFrameReader manifestReader)
             throws IOException {
-        byte[] challenge = handshake.nonce();
-        new MoverFrame(MoverFrame.Type.CHALLENGE, challenge).write(out);
-        out.flush();
-        MoverHandshake.VerifiedHello verified =
-                handshake.verifyHello(challenge, MoverFrame.expect(in, MoverFrame.Type.HELLO));
-        TransferHello hello = verified.hello();
+        TransferHello hello =
+                TransferHello.parse(MoverFrame.expect(in, MoverFrame.Type.HELLO).payload());
+        if (!hello.sender().equals(peer)) {
+            throw new TransferRefusedException(
+                    "the sender claims to be "
+                            + hello.sender()
+                            + " but has the certificate of "
+                            + peer);
+        }
         switch (policy.admit(hello)) {
             case ReceiverPolicy.Refused(String reason) ->
                     throw new TransferRefusedException(reason);
             case ReceiverPolicy.Admitted admitted -> {
-                handshake.welcomeFrame(challenge, verified.nonce()).write(out);
+                new MoverFrame(MoverFrame.Type.WELCOME, new byte[0]).write(out);
                 out.flush();
                 GenerationManifest manifest = parseManifest(manifestReader.read(in), hello);
                 try (GenerationAssembler assembler =

@@ -19,7 +19,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -33,11 +32,11 @@ public final class GenerationSender {
     private static final int MANIFEST_CHUNK_BYTES = 1 << 20;
 
     private final ClusterName self;
-    private final MoverHandshake handshake;
+    private final PeerTls tls;
 
-    public GenerationSender(ClusterName self, Optional<SharedKey> key) {
+    public GenerationSender(ClusterName self, PeerTls tls) {
         this.self = self;
-        handshake = new MoverHandshake(key);
+        this.tls = tls;
     }
 
     /** The amount of data that a transfer sent. */
@@ -47,22 +46,32 @@ public final class GenerationSender {
      * Sends a generation, and returns once the receiver has stored it durably and confirmed its
      * digest.
      *
-     * @param socket a connected socket whose read timeout is also applied to writes; the caller
+     * @param plain a connected socket whose read timeout is also applied to writes; the caller
      *     closes it
+     * @param receiver the member whose certificate the peer must present
      * @param epoch the epoch in which this member is the primary
      * @throws ReplicationException if the transfer fails or is refused
      */
     public TransferStats send(
-            Socket socket, GenerationStore store, GenerationManifest manifest, Epoch epoch) {
-        try (var out =
-                new WriteTimeoutOutputStream(socket, Duration.ofMillis(socket.getSoTimeout()))) {
-            var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-            return transfer(
-                    in,
-                    new DataOutputStream(new BufferedOutputStream(out, 1 << 16)),
-                    store,
-                    manifest,
-                    epoch);
+            Socket plain,
+            ClusterName receiver,
+            GenerationStore store,
+            GenerationManifest manifest,
+            Epoch epoch) {
+        try {
+            Socket socket = tls.connect(plain, receiver);
+            try (var out =
+                    new WriteTimeoutOutputStream(
+                            socket.getOutputStream(),
+                            plain,
+                            Duration.ofMillis(plain.getSoTimeout()))) {
+                return transfer(
+                        new DataInputStream(new BufferedInputStream(socket.getInputStream())),
+                        new DataOutputStream(new BufferedOutputStream(out, 1 << 16)),
+                        store,
+                        manifest,
+                        epoch);
+            }
         } catch (IOException e) {
             throw new ReplicationException(
                     "cannot send generation " + manifest.id() + " of " + manifest.group(), e);
@@ -76,16 +85,10 @@ public final class GenerationSender {
             GenerationManifest manifest,
             Epoch epoch)
             throws IOException {
-        byte[] challenge = MoverFrame.expect(in, MoverFrame.Type.CHALLENGE).payload();
-        byte[] nonce = handshake.nonce();
-        handshake
-                .helloFrame(
-                        challenge,
-                        nonce,
-                        new TransferHello(manifest.group(), epoch, self, manifest.id()))
-                .write(out);
+        var hello = new TransferHello(manifest.group(), epoch, self, manifest.id());
+        new MoverFrame(MoverFrame.Type.HELLO, hello.toBytes()).write(out);
         out.flush();
-        handshake.verifyWelcome(MoverFrame.expect(in, MoverFrame.Type.WELCOME), challenge, nonce);
+        MoverFrame.expect(in, MoverFrame.Type.WELCOME);
         sendManifest(out, manifest.toBytes());
         Map<Integer, BitSet> requestedPages = readRequestedPages(in, manifest);
         int pages = 0;

@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
  */
 @SuppressWarnings("ArrayRecordComponent") // Frames are never compared.
 record MoverFrame(Type type, byte[] payload) {
-    static final int VERSION = 1;
+    static final int VERSION = 2;
 
     /** Large enough for a 1 MiB page segment and its header. */
     static final int MAX_PAYLOAD_BYTES = (1 << 20) + 4096;
@@ -22,7 +22,6 @@ record MoverFrame(Type type, byte[] payload) {
 
     /** The frame types and their wire codes. A code must never be reassigned. */
     enum Type {
-        CHALLENGE(1),
         HELLO(2),
         WELCOME(3),
         REFUSED(4),

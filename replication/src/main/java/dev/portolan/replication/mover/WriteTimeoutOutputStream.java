@@ -5,6 +5,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -27,8 +28,9 @@ final class WriteTimeoutOutputStream extends FilterOutputStream {
     private volatile boolean writing;
     private volatile boolean expired;
 
-    WriteTimeoutOutputStream(Socket socket, Duration timeout) throws IOException {
-        super(socket.getOutputStream());
+    /** Wraps the stream of a TLS connection, whose underlying plain socket is {@code socket}. */
+    WriteTimeoutOutputStream(OutputStream out, Socket socket, Duration timeout) {
+        super(out);
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException(
                     "the write timeout must be positive, not " + timeout);

@@ -31,9 +31,8 @@ import dev.portolan.replication.agent.PauseBarrier;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.controller.ReplicationController;
-import dev.portolan.replication.mover.SharedKey;
+import dev.portolan.replication.mover.PeerAuthority;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +55,7 @@ public final class ReplicationTestbed implements AutoCloseable {
             new ResourceKey(ResourceType.PROTECTED_APPLICATIONS, SHOP, "orders");
 
     private final InstantSource clock = InstantSource.system();
+    private final PeerAuthority authority = PeerAuthority.create(clock.instant());
     private final Path root;
     private final SingleWriteStore store = new SingleWriteStore();
     private final FakeEpochs epochs = new FakeEpochs();
@@ -106,10 +106,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                                 Duration.ofMillis(100),
                                 Duration.ofSeconds(5),
                                 Duration.ofSeconds(3),
-                                Optional.of(
-                                        new SharedKey(
-                                                "sixteen bytes or more"
-                                                        .getBytes(StandardCharsets.UTF_8))))));
+                                authority.issue(cluster).tls())));
     }
 
     /** Stores the MemberCluster with the given Ready condition. */

@@ -31,6 +31,7 @@ final class GenerationManifestTest {
                 GroupName.parse("shop/db/default"),
                 new GenerationId(new Epoch(1), new Generation(1)),
                 Instant.EPOCH,
+                false,
                 List.of(
                         new ManifestEntry.Symlink("data", "out", "../../bank"),
                         new ManifestEntry.Directory("data", directory, 0777)));

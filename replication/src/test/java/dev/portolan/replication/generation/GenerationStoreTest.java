@@ -123,7 +123,8 @@ class GenerationStoreTest {
     private GenerationManifest takeSnapshot(GenerationStore store, long number) {
         var id = new GenerationId(EPOCH, new Generation(number));
         try (StagedGeneration staged =
-                store.stageSnapshot(id, Instant.EPOCH, Map.of("data", volume))) {
+                store.stageSnapshot(
+                        id, Map.of("data", volume), WritePause.stoppedAt(Instant.EPOCH))) {
             staged.commit();
             return staged.manifest();
         }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.Closer;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
@@ -14,6 +16,7 @@ import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.StagedGeneration;
+import dev.portolan.replication.generation.WritePause;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,13 +25,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +53,9 @@ class GenerationTransferIT {
     private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
     private static final ClusterName SENDER = new ClusterName("fra");
     private static final Epoch EPOCH = new Epoch(5);
-    private static final SharedKey KEY = key("the agents' own secret");
+    private static final ClusterName RECEIVER = new ClusterName("ams");
+    private static final PeerAuthority AUTHORITY = PeerAuthority.create(Instant.now());
+    private static final PeerTls TLS = AUTHORITY.issue(SENDER).tls();
     private static final int MIB = 1 << 20;
 
     @TempDir Path root;
@@ -68,10 +70,13 @@ class GenerationTransferIT {
         volume = Files.createDirectories(root.resolve("volume"));
         source = GenerationStore.open(GROUP, root.resolve("source"));
         replica = GenerationStore.open(GROUP, root.resolve("copy"));
-        listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        listener = new ServerSocket(0, 256, InetAddress.getLoopbackAddress());
         receiver =
                 GenerationReceiver.start(
-                        listener, this::admit, Optional.of(KEY), Duration.ofSeconds(5));
+                        listener,
+                        this::admit,
+                        AUTHORITY.issue(RECEIVER).tls(),
+                        Duration.ofSeconds(5));
     }
 
     @AfterEach
@@ -127,7 +132,7 @@ class GenerationTransferIT {
         Files.write(volume.resolve("db"), randomBytes(4 * MIB, 3));
         GenerationManifest manifest = takeSnapshot(1);
         try (Socket socket = connect(new FlakyOutput(Integer.MAX_VALUE, MIB))) {
-            assertThatThrownBy(() -> sender(KEY).send(socket, source, manifest, EPOCH))
+            assertThatThrownBy(() -> sender(TLS).send(socket, RECEIVER, source, manifest, EPOCH))
                     .isInstanceOf(ReplicationException.class);
         }
         await().atMost(Duration.ofSeconds(10))
@@ -152,7 +157,7 @@ class GenerationTransferIT {
         Files.write(volume.resolve("db"), randomBytes(2 * MIB, 5));
         GenerationManifest manifest = takeSnapshot(1);
         try (Socket socket = connect(new FlakyOutput(MIB, Integer.MAX_VALUE))) {
-            assertThatThrownBy(() -> sender(KEY).send(socket, source, manifest, EPOCH))
+            assertThatThrownBy(() -> sender(TLS).send(socket, RECEIVER, source, manifest, EPOCH))
                     .isInstanceOf(ReplicationException.class);
         }
         assertThat(replica.newest()).isEmpty();
@@ -178,13 +183,10 @@ class GenerationTransferIT {
     void timesOutWhenReceiverStopsReading() throws IOException {
         Files.write(volume.resolve("db"), randomBytes(16 * MIB, 7));
         GenerationManifest manifest = takeSnapshot(1);
-        try (Socket delegate =
-                        new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort());
-                Socket stalled = new StalledSocket(delegate)) {
-            delegate.setSoTimeout(1_000);
-            assertThatThrownBy(() -> sender(KEY).send(stalled, source, manifest, EPOCH))
+        try (Socket stalled = new StalledSocket(listener.getLocalPort())) {
+            stalled.setSoTimeout(1_000);
+            assertThatThrownBy(() -> sender(TLS).send(stalled, RECEIVER, source, manifest, EPOCH))
                     .isInstanceOf(ReplicationException.class)
-                    .hasRootCauseMessage("closed")
                     .cause()
                     .hasMessageContaining("the peer has not read for 1 s");
         }
@@ -222,14 +224,38 @@ class GenerationTransferIT {
     }
 
     @Test
-    void rejectsStaleEpochAndWrongKey() throws IOException {
+    void rejectsStaleEpochAndWrongCertificates() throws IOException {
         Files.writeString(volume.resolve("db"), "x");
         GenerationManifest manifest = takeSnapshot(1);
-        assertThatThrownBy(() -> send(manifest, KEY, new Epoch(4)))
+        assertThatThrownBy(() -> send(manifest, TLS, new Epoch(4)))
                 .hasMessageContaining("epoch 4 is stale");
-        assertThatThrownBy(() -> send(manifest, key("a different shared secret"), EPOCH))
-                .hasMessageContaining("shared key does not match");
+        PeerTls stranger = PeerAuthority.create(Instant.now()).issue(SENDER).tls();
+        assertThatThrownBy(() -> send(manifest, stranger, EPOCH))
+                .isInstanceOf(ReplicationException.class);
+        PeerTls otherMember = AUTHORITY.issue(new ClusterName("sin")).tls();
+        assertThatThrownBy(() -> send(manifest, otherMember, EPOCH))
+                .hasMessageContaining("claims to be fra but has the certificate of sin");
         assertThat(replica.newest()).isEmpty();
+    }
+
+    @Test
+    void sendsNothingToAnotherMemberThanExpected() throws IOException {
+        GenerationManifest manifest = takeSnapshot(1);
+        try (Socket socket = connect(new FlakyOutput(-1, -1))) {
+            assertThatThrownBy(() -> sender(TLS).send(socket, SENDER, source, manifest, EPOCH))
+                    .hasMessageContaining("has the certificate of ams; expected fra");
+        }
+    }
+
+    @Test
+    void silentStrangersDoNotBlockPeers() throws IOException {
+        try (var strangers = Closer.create()) {
+            for (int i = 0; i < 2 * GenerationReceiver.MAX_HANDSHAKES; i++) {
+                strangers.register(new Socket(listener.getInetAddress(), listener.getLocalPort()));
+            }
+            send(takeSnapshot(1));
+        }
+        assertThat(replica.newest()).isPresent();
     }
 
     @Test
@@ -246,31 +272,27 @@ class GenerationTransferIT {
         var id = new GenerationId(EPOCH, new Generation(number));
         try (StagedGeneration staged =
                 source.stageSnapshot(
-                        id, Instant.parse("2026-01-01T00:00:00Z"), Map.of("data", volume))) {
+                        id, Map.of("data", volume), WritePause.stoppedAt(Instant.EPOCH))) {
             staged.commit();
             return staged.manifest();
         }
     }
 
     private GenerationSender.TransferStats send(GenerationManifest manifest) throws IOException {
-        return send(manifest, KEY, EPOCH);
+        return send(manifest, TLS, EPOCH);
     }
 
     private GenerationSender.TransferStats send(
-            GenerationManifest manifest, SharedKey key, Epoch epoch) throws IOException {
+            GenerationManifest manifest, PeerTls tls, Epoch epoch) throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort())) {
             socket.setSoTimeout(5_000);
-            return sender(key).send(socket, source, manifest, epoch);
+            return sender(tls).send(socket, RECEIVER, source, manifest, epoch);
         }
     }
 
-    private static GenerationSender sender(SharedKey key) {
-        return new GenerationSender(SENDER, Optional.of(key));
-    }
-
-    private static SharedKey key(String secret) {
-        return new SharedKey(secret.getBytes(StandardCharsets.UTF_8));
+    private static GenerationSender sender(PeerTls tls) {
+        return new GenerationSender(SENDER, tls);
     }
 
     private static byte[] randomBytes(int size, long seed) {
@@ -286,35 +308,20 @@ class GenerationTransferIT {
     }
 
     private Socket connect(FlakyOutput faults) throws IOException {
-        var delegate = new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort());
-        delegate.setSoTimeout(5_000);
-        return new Socket() {
-            @Override
-            public int getSoTimeout() throws SocketException {
-                return delegate.getSoTimeout();
-            }
-
-            @Override
-            public InputStream getInputStream() throws IOException {
-                return delegate.getInputStream();
-            }
-
-            @Override
-            public OutputStream getOutputStream() throws IOException {
-                return faults.wrap(delegate);
-            }
-
-            @Override
-            public synchronized void close() throws IOException {
-                delegate.close();
-            }
-        };
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), listener.getLocalPort()) {
+                    @Override
+                    public OutputStream getOutputStream() throws IOException {
+                        return faults.wrap(this, super.getOutputStream());
+                    }
+                };
+        socket.setSoTimeout(5_000);
+        return socket;
     }
 
     /** A fault injector that flips one bit, or closes the connection, at a given stream offset. */
     private record FlakyOutput(int flipOffset, int closeOffset) {
-        OutputStream wrap(Socket socket) throws IOException {
-            OutputStream out = socket.getOutputStream();
+        OutputStream wrap(Socket socket, OutputStream out) {
             return new OutputStream() {
                 private int position;
 
@@ -333,27 +340,16 @@ class GenerationTransferIT {
 
     /** A socket whose peer stops reading after 1 MiB: later writes block until it is closed. */
     private static final class StalledSocket extends Socket {
-        private final Socket delegate;
         private final CountDownLatch closed = new CountDownLatch(1);
         private int writtenBytes;
 
-        StalledSocket(Socket delegate) {
-            this.delegate = delegate;
-        }
-
-        @Override
-        public int getSoTimeout() throws SocketException {
-            return delegate.getSoTimeout();
-        }
-
-        @Override
-        public InputStream getInputStream() throws IOException {
-            return delegate.getInputStream();
+        StalledSocket(int port) throws IOException {
+            super(InetAddress.getLoopbackAddress(), port);
         }
 
         @Override
         public OutputStream getOutputStream() throws IOException {
-            OutputStream out = delegate.getOutputStream();
+            OutputStream out = super.getOutputStream();
             return new OutputStream() {
                 @Override
                 public void write(int b) throws IOException {
@@ -385,7 +381,7 @@ class GenerationTransferIT {
         @Override
         public synchronized void close() throws IOException {
             closed.countDown();
-            delegate.close();
+            super.close();
         }
     }
 }

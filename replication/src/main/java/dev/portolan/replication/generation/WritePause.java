@@ -1,0 +1,51 @@
+package dev.portolan.replication.generation;
+
+import java.time.Instant;
+
+/**
+ * Stops the writers of a volume group for the last step of a snapshot. The snapshot begins the
+ * pause once, and ends it on the same thread.
+ */
+@FunctionalInterface
+public interface WritePause {
+    /** Returns when no write is in flight and none can start. */
+    Paused begin();
+
+    /** A pause in progress. */
+    interface Paused extends AutoCloseable {
+        /** Returns a wall-clock time such that the volumes hold every write before it. */
+        Instant since();
+
+        /** Returns true if the application flushed its state first, through a hook. */
+        boolean applicationConsistent();
+
+        /** Resumes the writers. If this throws, the snapshot is discarded. */
+        @Override
+        void close();
+    }
+
+    /** Returns a pause for volumes whose writers have already stopped. */
+    static WritePause stoppedAt(Instant time) {
+        return () -> crashConsistent(time, () -> {});
+    }
+
+    /** Returns a pause in progress for which the application did not prepare. */
+    static Paused crashConsistent(Instant since, Runnable resume) {
+        return new Paused() {
+            @Override
+            public Instant since() {
+                return since;
+            }
+
+            @Override
+            public boolean applicationConsistent() {
+                return false;
+            }
+
+            @Override
+            public void close() {
+                resume.run();
+            }
+        };
+    }
+}

@@ -1,0 +1,104 @@
+package dev.portolan.replication.mover;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.net.Pem;
+import dev.portolan.model.net.PemException;
+import dev.portolan.model.net.TlsIdentity;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * Mutual TLS 1.3 between volume agents. The common name of a certificate is the name of its member
+ * cluster; all nodes of a member share one certificate. Thread-safe.
+ *
+ * <p>The read timeout of the plain socket applies to the handshake and to the TLS socket. To abort
+ * a blocked write, close the plain socket: closing the TLS socket waits for that write.
+ */
+public final class PeerTls {
+    private static final String PROTOCOL = "TLSv1.3";
+    private static final String CIPHER_SUITE = "TLS_AES_128_GCM_SHA256";
+    private static final String COMMON_NAME_PREFIX = "CN=";
+    private static final String SOURCE_NAME = "the volume agent's certificate";
+
+    private final SSLContext context;
+
+    private PeerTls(SSLContext context) {
+        this.context = context;
+    }
+
+    /**
+     * Parses the output of a {@link PeerAuthority}.
+     *
+     * @throws PemException if a text is unusable, or the key does not belong to the certificate
+     */
+    public static PeerTls fromPem(String authority, String certificate, String key) {
+        try {
+            SSLContext context = SSLContext.getInstance(PROTOCOL);
+            context.init(
+                    TlsIdentity.parse(SOURCE_NAME, certificate, key).keyManagers().getKeyManagers(),
+                    Pem.trustManagers("the volume agents' authority", authority).getTrustManagers(),
+                    null);
+            return new PeerTls(context);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK does not support " + PROTOCOL, e);
+        }
+    }
+
+    /**
+     * Runs the client's handshake on a connected socket. Closing the result closes {@code plain}.
+     *
+     * @throws IOException if the server is not an agent of {@code expectedPeer}; the caller still
+     *     closes {@code plain}
+     */
+    public Socket connect(Socket plain, ClusterName expectedPeer) throws IOException {
+        var socket =
+                (SSLSocket)
+                        context.getSocketFactory()
+                                .createSocket(plain, expectedPeer.value(), plain.getPort(), true);
+        ClusterName peer = handshake(socket);
+        if (!peer.equals(expectedPeer)) {
+            throw new SSLPeerUnverifiedException(
+                    "the peer has the certificate of " + peer + "; expected " + expectedPeer);
+        }
+        return socket;
+    }
+
+    /** A TLS connection from an authenticated agent of the member {@code peer}. */
+    public record Accepted(Socket socket, ClusterName peer) {}
+
+    /**
+     * Runs the server's handshake on an accepted socket. Closing the result closes {@code plain}.
+     *
+     * @throws IOException if the client has no certificate of the authority
+     */
+    public Accepted accept(Socket plain) throws IOException {
+        var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);
+        socket.setNeedClientAuth(true);
+        return new Accepted(socket, handshake(socket));
+    }
+
+    private static ClusterName handshake(SSLSocket socket) throws IOException {
+        socket.setEnabledProtocols(new String[] {PROTOCOL});
+        socket.setEnabledCipherSuites(new String[] {CIPHER_SUITE});
+        socket.setTcpNoDelay(true);
+        socket.startHandshake();
+        var certificate = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+        String subject = certificate.getSubjectX500Principal().getName();
+        String problem = "the peer's certificate " + subject + " does not name a member";
+        if (!subject.startsWith(COMMON_NAME_PREFIX)) {
+            throw new SSLPeerUnverifiedException(problem);
+        }
+        try {
+            return new ClusterName(subject.substring(COMMON_NAME_PREFIX.length()));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(problem, e);
+        }
+    }
+}
