@@ -7,7 +7,6 @@ import dev.portolan.simulator.network.SimulatedNetwork;
 
 import io.vertx.core.Vertx;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -110,19 +109,6 @@ public final class SimulatedFleet implements AutoCloseable {
     /** Returns the network, for injecting latency and partitions. */
     public SimulatedNetwork network() {
         return network;
-    }
-
-    /**
-     * Publishes a listener of the control cluster on the simulated network.
-     *
-     * @param port the port to publish; an ephemeral one is used unless the fleet has fixed ports
-     * @return the address that programs in members connect to
-     */
-    public InetSocketAddress exposeControl(int port, InetSocketAddress backend) {
-        return network.expose(
-                SimulatedNetwork.CONTROL,
-                new InetSocketAddress(spec.controlAddress(), spec.fixedPorts() ? port : 0),
-                backend);
     }
 
     @Override

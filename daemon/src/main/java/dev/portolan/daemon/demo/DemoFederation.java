@@ -22,9 +22,7 @@ import dev.portolan.simulator.network.SimulatedNetwork;
 import io.vertx.core.Vertx;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +39,6 @@ import java.util.random.RandomGenerator;
  * #close} stops it and deletes its files.
  */
 public final class DemoFederation implements AutoCloseable {
-    private static final int CONTROL_PORT = 8443;
     private static final int SECRET_BYTES = 32;
     private static final Duration SHOP_READY_TIMEOUT = Duration.ofSeconds(45);
     private static final double LATENCY_TOLERANCE = 1.15;
@@ -152,23 +149,13 @@ public final class DemoFederation implements AutoCloseable {
         this.placementClient =
                 lifecycle.add("placing", new PlacementClient(access, firstNode.grpc().port()));
         this.federation = new DemoFederationClient(client);
-        InetSocketAddress control =
-                fleet.exposeControl(
-                        CONTROL_PORT,
-                        new InetSocketAddress(
-                                InetAddress.getLoopbackAddress(), firstNode.api().port()));
-        URI controlUrl = URI.create("https://" + plan.controlAddress() + ":" + control.getPort());
         narrator.printStep("starting the agents in the member clusters");
-        VolumeAgentProgram.ControlAccess controlAccess =
-                new VolumeAgentProgram.ControlAccess(
-                        controlUrl, firstNode.authority().certificatePem(), token);
         PeerAuthority authority = PeerAuthority.create(clock.instant());
         fleet.members()
                 .forEach(member -> {
                     member.install(new MemberAgentProgram(clock));
                     member.install(
                             new VolumeAgentProgram(
-                                    controlAccess,
                                     files.agents().resolve(member.name().value()),
                                     VolumeAgentOptions.demo(authority.issue(member.name()).tls()),
                                     clock));

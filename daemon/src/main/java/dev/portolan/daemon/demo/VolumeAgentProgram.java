@@ -7,7 +7,6 @@ import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.agent.http.ApiEndpoint;
-import dev.portolan.replication.agent.http.HttpLeaseApi;
 import dev.portolan.replication.agent.http.HttpMemberVolumeApi;
 import dev.portolan.simulator.MemberProgram;
 import dev.portolan.simulator.SimulatedCluster;
@@ -27,23 +26,13 @@ import java.util.Optional;
 final class VolumeAgentProgram implements MemberProgram {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final ControlAccess control;
     private final Path dataDirectory;
     private final VolumeAgentOptions options;
     private final InstantSource clock;
     private Optional<AgentNetwork> network = Optional.empty(); // guarded by this
     private Optional<RunningAgent> running = Optional.empty(); // guarded by this
 
-    private record RunningAgent(
-            VolumeAgent agent, HttpMemberVolumeApi memberApi, HttpLeaseApi leases) {}
-
-    /** The URL and credentials with which the agent reaches the control cluster. */
-    record ControlAccess(URI url, String caCertificate, String token) {
-        @Override
-        public String toString() {
-            return "ControlAccess[" + url + ", token not shown]";
-        }
-    }
+    private record RunningAgent(VolumeAgent agent, HttpMemberVolumeApi memberApi) {}
 
     /**
      * Creates the program.
@@ -51,12 +40,7 @@ final class VolumeAgentProgram implements MemberProgram {
      * @param dataDirectory the directory for the agent's fencing tokens and volume snapshots; it
      *     survives a simulated power failure
      */
-    VolumeAgentProgram(
-            ControlAccess control,
-            Path dataDirectory,
-            VolumeAgentOptions options,
-            InstantSource clock) {
-        this.control = control;
+    VolumeAgentProgram(Path dataDirectory, VolumeAgentOptions options, InstantSource clock) {
         this.dataDirectory = dataDirectory;
         this.options = options;
         this.clock = clock;
@@ -72,10 +56,6 @@ final class VolumeAgentProgram implements MemberProgram {
                                 member.caCertificate(),
                                 member.adminToken(),
                                 address));
-        HttpLeaseApi leases =
-                new HttpLeaseApi(
-                        endpoint(control.url(), control.caCertificate(), control.token(), address),
-                        clock);
         AgentNetwork agentNetwork =
                 network.orElseGet(() -> new SimulatedAgentNetwork(member, address));
         network = Optional.of(agentNetwork);
@@ -84,7 +64,6 @@ final class VolumeAgentProgram implements MemberProgram {
                         member.name(),
                         new AgentPorts(
                                 api,
-                                leases,
                                 (namespace, claim) ->
                                         Optional.of(member.claimDirectory(namespace, claim))
                                                 .filter(Files::isDirectory),
@@ -94,7 +73,7 @@ final class VolumeAgentProgram implements MemberProgram {
                         dataDirectory,
                         options);
         member.setWriteGate(agent.gate());
-        running = Optional.of(new RunningAgent(agent, api, leases));
+        running = Optional.of(new RunningAgent(agent, api));
     }
 
     @Override
@@ -102,7 +81,6 @@ final class VolumeAgentProgram implements MemberProgram {
         running.ifPresent(current -> {
             current.agent().close();
             current.memberApi().close();
-            current.leases().close();
         });
         running = Optional.empty();
     }

@@ -32,7 +32,6 @@ import org.xbill.DNS.SimpleResolver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -100,31 +99,20 @@ public final class TestFederation implements AutoCloseable {
                 clients.add(lifecycle.add("client", client(node, token)));
             }
             kubeconfig(nodes.getFirst(), token).write(files.kubeconfig());
-            installAgents(plan, token);
+            installAgents();
         } catch (Exception e) {
             lifecycle.close();
             throw e;
         }
     }
 
-    private void installAgents(SimulatedFleetSpec plan, String token) {
-        PortolanNode first = nodes.getFirst();
-        InetSocketAddress control =
-                fleet.exposeControl(
-                        first.api().port(),
-                        new InetSocketAddress(
-                                InetAddress.getLoopbackAddress(), first.api().port()));
-        var access =
-                new VolumeAgentProgram.ControlAccess(
-                        URI.create("https://" + plan.controlAddress() + ":" + control.getPort()),
-                        first.authority().certificatePem(),
-                        token);
+    private void installAgents() {
         PeerAuthority authority = PeerAuthority.create(clock.instant());
         for (SimulatedCluster member : fleet.members()) {
             Path dataDirectory = files.agents().resolve(member.name().value());
             member.install(new MemberAgentProgram(clock));
             var agentOptions = VolumeAgentOptions.demo(authority.issue(member.name()).tls());
-            member.install(new VolumeAgentProgram(access, dataDirectory, agentOptions, clock));
+            member.install(new VolumeAgentProgram(dataDirectory, agentOptions, clock));
         }
     }
 

@@ -57,8 +57,7 @@ public record ReplicationPolicy(String name, Spec spec) {
     /**
      * The settings that stop an isolated primary from writing.
      *
-     * @param leaseTtl the time for which a primary may write without a lease renewal from the
-     *     control cluster
+     * @param leaseTtl the time for which a primary may write without a lease renewal
      */
     public record Fencing(String leaseTtl) {
         public Fencing {

@@ -51,7 +51,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
      *     generations from earlier epochs have diverged from the primary
      * @param sendTo the agents to which a primary sends snapshots
      * @param intervalSeconds the interval between snapshots
-     * @param leaseSeconds the time for which a primary may write after each lease renewal
      * @param renewed the control cluster's vote: the latest {@link LeaseStatus#request} that it
      *     granted
      * @param primary the epoch's primary, which is the only accepted sender of snapshots
@@ -67,7 +66,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             Optional<Generation> promote,
             List<Target> sendTo,
             long intervalSeconds,
-            long leaseSeconds,
             long renewed,
             Optional<ClusterName> primary,
             List<ClaimStorage> storage,
@@ -94,7 +92,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     List.of(),
                     0,
                     0,
-                    0,
                     Optional.empty(),
                     List.of(),
                     Optional.empty());
@@ -110,7 +107,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     promote,
                     sendTo,
                     intervalSeconds,
-                    leaseSeconds,
                     renewed,
                     primary,
                     storage,
@@ -127,7 +123,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     promote,
                     sendTo,
                     intervalSeconds,
-                    leaseSeconds,
                     renewed,
                     newPrimary,
                     storage,
@@ -144,7 +139,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     promote,
                     sendTo,
                     intervalSeconds,
-                    leaseSeconds,
                     newRenewed,
                     primary,
                     storage,
@@ -423,8 +417,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     }
 
     /**
-     * Returns the key of the primary's Lease in the control cluster: {@code
-     * portolan-system/volume-NAMESPACE-APPLICATION-GROUP}.
+     * Returns the key of the Lease in the control cluster that records the group's lease terms:
+     * {@code portolan-system/volume-NAMESPACE-APPLICATION-GROUP}.
      */
     public static ResourceKey leaseKey(GroupName group) {
         return new ResourceKey(

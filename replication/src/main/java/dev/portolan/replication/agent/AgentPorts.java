@@ -4,12 +4,10 @@ package dev.portolan.replication.agent;
  * The external dependencies of a volume agent.
  *
  * @param member the API of the agent's own member cluster
- * @param leases the Lease API of the control cluster
  * @param pauseBarrier blocks the agent while its simulated machine is paused
  */
 public record AgentPorts(
         MemberVolumeApi member,
-        LeaseApi leases,
         ClaimMounts directories,
         AgentNetwork network,
         AgentClock clock,

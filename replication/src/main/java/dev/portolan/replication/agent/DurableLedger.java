@@ -47,10 +47,11 @@ final class DurableLedger {
         if (next.equals(get())) {
             return;
         }
-        gate.updateWhileFrozen(fence -> {
+        // The fsync runs outside gate.update, where it would delay lease renewals.
+        try (var _ = gate.pauseWrites()) {
             file.write(next);
-            return fence.withLedger(next);
-        });
+            gate.update(fence -> fence.withLedger(next));
+        }
         memberGate.register(next, gate);
         LOG.info(
                 "event=ledger member={} group={} epoch={} role={} writer={}",

@@ -4,11 +4,14 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A volume agent's persistent fencing state for one group of replicated volumes, written to {@code
@@ -19,11 +22,13 @@ import java.util.Optional;
  * write. In a step-down, the primary stops writing on request and takes a final numbered snapshot
  * (generation).
  *
- * @param epochSeen the highest epoch seen in a spec or in the Lease
+ * @param epochSeen the highest epoch seen in a spec or reported by a witness
  * @param role the role in that epoch; empty, which denies writes, until its spec arrives
  * @param writer the epoch in which this member last wrote the volumes, or {@link Epoch#NONE} if
  *     their content is obsolete
  * @param stepDown the most recent completed step-down
+ * @param terms the lease terms of a primary, with which it renews after a restart even if its API
+ *     server is down
  */
 public record EpochLedger(
         String group,
@@ -32,12 +37,14 @@ public record EpochLedger(
         Epoch epochSeen,
         Optional<Role> role,
         Epoch writer,
-        Optional<VolumeGroup.StepDown> stepDown) {
+        Optional<VolumeGroup.StepDown> stepDown,
+        Optional<LeaseTerms> terms) {
     public EpochLedger {
         claims = Json.listOrEmpty(claims);
         role = role == null ? Optional.empty() : role;
         writer = writer == null ? Epoch.NONE : writer;
         stepDown = stepDown == null ? Optional.empty() : stepDown;
+        terms = terms == null ? Optional.empty() : terms;
     }
 
     static EpochLedger initial(String group, Namespace namespace) {
@@ -48,20 +55,31 @@ public record EpochLedger(
                 Epoch.NONE,
                 Optional.empty(),
                 Epoch.NONE,
+                Optional.empty(),
                 Optional.empty());
     }
 
     /**
-     * Returns the ledger after applying a spec. Ignores a stale epoch, and never turns a secondary
-     * into a primary within an epoch.
+     * Returns the ledger after applying a spec. Ignores a stale epoch. Within an epoch, the role
+     * only advances from candidate to primary to secondary, and the terms only to a higher version.
      */
     EpochLedger applySpec(VolumeGroup.Spec spec) {
         int epochComparison = spec.epoch().compareTo(epochSeen);
         if (epochComparison < 0) {
             return this;
         }
-        boolean isSecondary = role.equals(Optional.of(Role.Secondary));
-        Role nextRole = epochComparison == 0 && isSecondary ? Role.Secondary : spec.role();
+        boolean sameEpoch = epochComparison == 0;
+        Role nextRole =
+                role.filter(current ->
+                                sameEpoch
+                                        && (current == Role.Secondary
+                                                || spec.role() == Role.Candidate))
+                        .orElse(spec.role());
+        Optional<LeaseTerms> nextTerms =
+                Stream.concat(terms.stream(), spec.lease().stream())
+                        .filter(offered ->
+                                nextRole == Role.Primary && offered.epoch().equals(spec.epoch()))
+                        .max(Comparator.comparingLong(LeaseTerms::version));
         return new EpochLedger(
                 group,
                 namespace,
@@ -69,28 +87,38 @@ public record EpochLedger(
                 spec.epoch(),
                 Optional.of(nextRole),
                 writer,
-                stepDown);
+                stepDown,
+                nextTerms);
     }
 
     /**
-     * Records a newer epoch seen in the Lease. Writes stop at once, before that epoch's spec
+     * Records a newer epoch that a witness reported. Writes stop at once, before that epoch's spec
      * arrives.
      */
     EpochLedger supersededBy(Epoch epoch) {
         return epoch.compareTo(epochSeen) <= 0
                 ? this
                 : new EpochLedger(
-                        group, namespace, claims, epoch, Optional.empty(), writer, stepDown);
+                        group,
+                        namespace,
+                        claims,
+                        epoch,
+                        Optional.empty(),
+                        writer,
+                        stepDown,
+                        Optional.empty());
     }
 
     /** Marks the local volumes as the authoritative content of the current epoch. */
     EpochLedger markAsWriter() {
-        return new EpochLedger(group, namespace, claims, epochSeen, role, epochSeen, stepDown);
+        return new EpochLedger(
+                group, namespace, claims, epochSeen, role, epochSeen, stepDown, terms);
     }
 
     /** Marks the content of the local volumes as obsolete. */
     EpochLedger clearWriter() {
-        return new EpochLedger(group, namespace, claims, epochSeen, role, Epoch.NONE, stepDown);
+        return new EpochLedger(
+                group, namespace, claims, epochSeen, role, Epoch.NONE, stepDown, terms);
     }
 
     EpochLedger withStepDown(Generation finalGeneration) {
@@ -101,7 +129,8 @@ public record EpochLedger(
                 epochSeen,
                 role,
                 writer,
-                Optional.of(new VolumeGroup.StepDown(epochSeen, finalGeneration)));
+                Optional.of(new VolumeGroup.StepDown(epochSeen, finalGeneration)),
+                terms);
     }
 
     boolean hasSteppedDown() {

@@ -16,7 +16,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -61,7 +60,7 @@ final class GroupAgent {
         snapshotter = new GroupSnapshotter(ports, gate, generations);
         handover = new VolumeHandover(ports, generations);
         replicator = new GenerationReplicator(self, generations.store(), ports.network(), options);
-        leaseRenewer = new VolumeLeaseRenewer(self, group, ports.leases(), ports.clock(), gate);
+        leaseRenewer = new VolumeLeaseRenewer(self, group, ports, gate, options);
     }
 
     GroupName group() {
@@ -72,11 +71,8 @@ final class GroupAgent {
         return desired;
     }
 
-    /** Returns the lease duration of the latest spec, at least one second. */
-    Duration leaseDuration() {
-        return desired.map(volumeGroup ->
-                        Duration.ofSeconds(Math.max(1, volumeGroup.spec().leaseSeconds())))
-                .orElse(Duration.ofSeconds(1));
+    VolumeLeaseRenewer leaseRenewer() {
+        return leaseRenewer;
     }
 
     /**
@@ -87,6 +83,7 @@ final class GroupAgent {
         Epoch epochSeen = ledger.get().epochSeen();
         if (newest.spec().epoch().compareTo(epochSeen) >= 0) {
             desired = Optional.of(newest);
+            leaseRenewer.observe(newest.spec());
         } else if (!lastRejectedEpoch.equals(newest.spec().epoch())) {
             lastRejectedEpoch = newest.spec().epoch();
             LOG.warn(
@@ -98,26 +95,6 @@ final class GroupAgent {
         }
     }
 
-    boolean holdsLease() {
-        return gate.fence().lease().isPresent();
-    }
-
-    /**
-     * Renews the lease if this member is the primary. Stops writes if the Lease shows a newer
-     * epoch.
-     */
-    void renewLease() {
-        Optional<Epoch> newerEpoch = leaseRenewer.renew(leaseDuration());
-        if (newerEpoch.isPresent()) {
-            lock.lock();
-            try {
-                ledger.update(ledger.get().supersededBy(newerEpoch.get()));
-            } finally {
-                lock.unlock();
-            }
-        }
-    }
-
     /**
      * Applies the latest spec to the ledger and runs the next action. Failures appear in the status
      * message.
@@ -125,6 +102,7 @@ final class GroupAgent {
     void reconcile() {
         lock.lock();
         try {
+            ledger.update(ledger.get().supersededBy(gate.fence().witnessedEpoch()));
             generations.verifyOnce();
             Optional<VolumeGroup> volumeGroup = desired;
             if (volumeGroup.isPresent()) {
@@ -237,7 +215,7 @@ final class GroupAgent {
                 newest.map(manifest -> manifest.id().epoch()).orElse(Epoch.NONE),
                 current.stepDown(),
                 0,
-                VolumeGroup.LeaseStatus.NONE,
+                leaseRenewer.report(),
                 VolumeGroup.Host.NONE);
     }
 

@@ -71,16 +71,6 @@ final class GroupWriteGate {
         return WritePause.crashConsistent(clock.wall().instant(), lock.writeLock()::unlock);
     }
 
-    /** Updates the fence while writes are frozen. */
-    void updateWhileFrozen(UnaryOperator<WriteFence> change) {
-        lock.writeLock().lock();
-        try {
-            update(change);
-        } finally {
-            lock.writeLock().unlock();
-        }
-    }
-
     /** Updates the fence without waiting for writes or snapshots. Used for lease renewals. */
     synchronized void update(UnaryOperator<WriteFence> change) {
         fence = change.apply(fence);

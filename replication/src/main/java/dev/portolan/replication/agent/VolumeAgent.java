@@ -5,6 +5,7 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.lease.WitnessServer;
 import dev.portolan.replication.mover.GenerationReceiver;
 import dev.portolan.replication.mover.ReceiverPolicy;
 import dev.portolan.replication.mover.TransferHello;
@@ -48,6 +49,8 @@ public final class VolumeAgent implements AutoCloseable {
     private final ServerSocket listener;
     private final GenerationReceiver receiver;
     private final int advertisedPort;
+    private final WitnessServer witness;
+    private final int witnessPort;
 
     private VolumeAgent(
             ClusterName self, AgentPorts ports, Path dataDirectory, VolumeAgentOptions options) {
@@ -58,13 +61,17 @@ public final class VolumeAgent implements AutoCloseable {
         loops =
                 new AgentLoops(
                         "volume-agent-" + self, ports.pauseBarrier(), options.pollInterval());
+        ServerSocket witnessListener;
         try {
             Files.createDirectories(dataDirectory);
             listener = ports.network().listen();
+            witnessListener = ports.network().listenAsWitness();
         } catch (IOException e) {
             throw new ReplicationException("the volume agent of " + self + " cannot start", e);
         }
         advertisedPort = ports.network().advertisedPort(listener);
+        witnessPort = ports.network().advertisedPort(witnessListener);
+        witness = WitnessServer.start(witnessListener, options.tls(), ports.member()::find);
         receiver =
                 GenerationReceiver.start(
                         listener, this::admit, options.tls(), options.transferTimeout());
@@ -108,7 +115,7 @@ public final class VolumeAgent implements AutoCloseable {
         var group = new GroupAgent(self, ledger, directory, ports, gate, options);
         groups.put(group.group(), group);
         loops.repeat("reconcile-" + group.group(), () -> reconcile(group));
-        loops.repeat("lease-" + group.group(), leaseRenewalTask(group));
+        loops.repeat("lease-" + group.group(), group.leaseRenewer()::followTerms);
         loops.repeat("status-" + group.group(), statusTask(group));
         return group;
     }
@@ -154,34 +161,11 @@ public final class VolumeAgent implements AutoCloseable {
         return options.pollInterval();
     }
 
-    /** Returns the task that renews a group's lease. It logs only when the outcome changes. */
-    private Supplier<Duration> leaseRenewalTask(GroupAgent group) {
-        var lastError = new AtomicReference<>("");
-        return () -> {
-            String error = "";
-            try {
-                group.renewLease();
-            } catch (ReplicationException e) {
-                error = String.valueOf(e.getMessage());
-            }
-            if (!lastError.getAndSet(error).equals(error)) {
-                LOG.info(
-                        "event={} member={} group={} reason=\"{}\"",
-                        error.isEmpty() ? "lease-renewed-again" : "lease-not-renewed",
-                        self,
-                        group.group(),
-                        error);
-            }
-            boolean healthy = error.isEmpty() && group.holdsLease();
-            return healthy ? group.leaseDuration().dividedBy(4) : options.pollInterval();
-        };
-    }
-
     /** Returns the task that writes a group's status when it has changed. */
     private Supplier<Duration> statusTask(GroupAgent group) {
         var lastWritten = new AtomicReference<>(VolumeGroup.Status.EMPTY);
         return () -> {
-            VolumeGroup.Status status = group.status(advertisedPort);
+            VolumeGroup.Status status = group.status(advertisedPort).withWitnessPort(witnessPort);
             Optional<VolumeGroup> volumeGroup = group.desired();
             if (volumeGroup.isEmpty() || status.equals(lastWritten.get())) {
                 return options.pollInterval();
@@ -210,6 +194,8 @@ public final class VolumeAgent implements AutoCloseable {
     @Override
     public void close() {
         receiver.close();
+        witness.close();
         loops.close();
+        groups.values().forEach(group -> group.leaseRenewer().close());
     }
 }

@@ -1,89 +1,167 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
-import dev.portolan.model.volume.VolumeGroup.Role;
-import dev.portolan.replication.lease.VolumeLease;
+import dev.portolan.model.volume.LeaseTerms;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.lease.WitnessClient;
+import dev.portolan.replication.lease.WitnessServer;
+import dev.portolan.replication.lease.WitnessVote;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.random.RandomGenerator;
 
 /**
- * Renews the lease of one volume group while this member is its primary, the only member that may
- * write it. Each renewal extends the time for which the gate permits writes. The control cluster
- * deposes a primary by overwriting the Lease with a higher fencing token (epoch). Not thread-safe.
+ * Collects the votes that renew the lease of one volume group while this member is its primary.
+ * Each witness is asked on a thread of its own, so a dead one delays no other. The control
+ * cluster's vote is requested in the VolumeGroup's status and arrives in its spec. {@link
+ * WriteFence} counts the votes. Thread-safe; nothing here waits for the lock of the {@link
+ * GroupAgent} or for a snapshot.
  */
-final class VolumeLeaseRenewer {
+final class VolumeLeaseRenewer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(VolumeLeaseRenewer.class);
+
+    /** Tokens stay below 2^53, which every JSON parser represents exactly. */
+    private static final long TOKEN_BOUND = 1L << 53;
+
+    private static final Duration MAX_REQUEST_INTERVAL = WitnessServer.IDLE_TIMEOUT.dividedBy(2);
+
     private final ClusterName self;
     private final GroupName group;
-    private final LeaseApi api;
-    private final AgentClock clock;
+    private final AgentPorts ports;
     private final GroupWriteGate gate;
-    private Optional<LeaseApi.VersionedLease> cached = Optional.empty();
+    private final VolumeAgentOptions options;
+    private final RandomGenerator tokens = new SecureRandom();
+    private Optional<Polling> polling = Optional.empty(); // guarded by this
+
+    /** The threads and connections that ask the witnesses of one set of terms. */
+    private record Polling(LeaseTerms terms, AgentLoops loops, List<WitnessClient> clients) {}
 
     VolumeLeaseRenewer(
             ClusterName self,
             GroupName group,
-            LeaseApi api,
-            AgentClock clock,
-            GroupWriteGate gate) {
+            AgentPorts ports,
+            GroupWriteGate gate,
+            VolumeAgentOptions options) {
         this.self = self;
         this.group = group;
-        this.api = api;
-        this.clock = clock;
+        this.ports = ports;
         this.gate = gate;
+        this.options = options;
     }
 
     /**
-     * Renews the lease if this member holds it, with one retry after a conflict.
+     * Starts or stops asking witnesses if the ledger's terms have changed.
      *
-     * @return the lease's epoch if it is newer than any this member has seen, which means that the
-     *     member was deposed
+     * @return the delay until the next call
      */
-    Optional<Epoch> renew(Duration duration) {
-        EpochLedger ledger = gate.fence().ledger();
-        if (!ledger.role().equals(Optional.of(Role.Primary))) {
-            cached = Optional.empty();
-            return Optional.empty();
+    synchronized Duration followTerms() {
+        Optional<LeaseTerms> terms = gate.fence().terms();
+        if (!terms.equals(polling.map(Polling::terms))) {
+            close();
+            polling = terms.map(this::startPolling);
         }
-        for (int attempt = 0; attempt < 2; attempt++) {
-            if (cached.isEmpty()) {
-                cached = api.find(group);
-            }
-            if (cached.isEmpty()) {
-                return Optional.empty();
-            }
-            VolumeLease lease = cached.get().lease();
-            if (lease.epoch().compareTo(ledger.epochSeen()) > 0) {
-                return Optional.of(lease.epoch());
-            }
-            if (!lease.epoch().equals(ledger.epochSeen())
-                    || !lease.holder().equals(self)
-                    || !lease.group().equals(group)) {
-                cached = Optional.empty();
-                return Optional.empty();
-            }
-            if (tryRenew(cached.get(), ledger.epochSeen(), duration)) {
-                return Optional.empty();
-            }
-        }
-        return Optional.empty();
+        return options.pollInterval().dividedBy(4);
     }
 
-    private boolean tryRenew(LeaseApi.VersionedLease current, Epoch epoch, Duration duration) {
-        gate.update(fence -> fence.limitLeaseTo(duration));
-        // Read the clocks before sending, so the lease expires here no later than the leader
-        // assumes.
-        long nanos = clock.nanos().getAsLong();
-        Instant wall = clock.wall().instant();
-        cached = Optional.empty();
-        cached = api.renew(current, new VolumeLease(group, epoch, self, duration));
-        if (cached.isPresent()) {
-            gate.update(
-                    fence -> fence.withRenewal(new WriteFence.Lease(epoch, nanos, wall, duration)));
+    /**
+     * Returns the lease part of the status, which the caller must write promptly: a vote counts
+     * from this call.
+     */
+    VolumeGroup.LeaseStatus report() {
+        long token = tokens.nextLong(1, TOKEN_BOUND);
+        gate.update(fence -> fence.withControlRequestIfDue(token, now()));
+        return gate.fence().leaseStatus();
+    }
+
+    /** Counts the control cluster's vote in a spec that was just read. */
+    void observe(VolumeGroup.Spec spec) {
+        gate.update(fence -> fence.withControlVote(spec));
+    }
+
+    private Polling startPolling(LeaseTerms terms) {
+        LOG.info(
+                "event=lease-terms member={} group={} epoch={} version={} seconds={} witnesses={}",
+                self,
+                group,
+                terms.epoch(),
+                terms.version(),
+                terms.seconds(),
+                terms.witnesses().stream().map(VolumeGroup.Target::member).toList());
+        var loops =
+                new AgentLoops(
+                        "lease-" + self + "-" + group,
+                        ports.pauseBarrier(),
+                        options.pollInterval());
+        List<WitnessClient> clients = new ArrayList<>();
+        for (VolumeGroup.Target witness : terms.witnesses()) {
+            var client =
+                    new WitnessClient(
+                            witness.member(),
+                            () ->
+                                    ports.network()
+                                            .connect(
+                                                    new InetSocketAddress(
+                                                            witness.address(), witness.port()),
+                                                    terms.duration().dividedBy(2)),
+                            options.tls());
+            clients.add(client);
+            var granted = new AtomicBoolean(true);
+            loops.repeat(
+                    witness.member().value(), () -> ask(client, witness.member(), terms, granted));
         }
-        return cached.isPresent();
+        return new Polling(terms, loops, clients);
+    }
+
+    /**
+     * Asks one witness, and returns the delay until the next request.
+     *
+     * @param granted whether the previous request was granted; only changes are logged
+     */
+    private Duration ask(
+            WitnessClient client, ClusterName witness, LeaseTerms terms, AtomicBoolean granted) {
+        LeaseVotes.Moment asked = now();
+        WitnessVote vote = client.ask(group, terms.epoch());
+        gate.update(fence -> fence.withWitnessVote(witness, terms.epoch(), asked, vote));
+        boolean isGranted = vote instanceof WitnessVote.Granted;
+        if (granted.getAndSet(isGranted) != isGranted && !Thread.currentThread().isInterrupted()) {
+            LOG.info(
+                    "event=witness-vote member={} group={} witness={} vote=\"{}\"",
+                    self,
+                    group,
+                    witness,
+                    vote);
+        }
+        Duration interval =
+                Collections.min(
+                        List.of(
+                                WriteFence.requestInterval(terms),
+                                isGranted ? MAX_REQUEST_INTERVAL : options.pollInterval()));
+        return Duration.ofNanos(Math.max(0, interval.toNanos() - (now().nanos() - asked.nanos())));
+    }
+
+    private LeaseVotes.Moment now() {
+        return new LeaseVotes.Moment(
+                ports.clock().nanos().getAsLong(), ports.clock().wall().instant());
+    }
+
+    /** Stops asking witnesses, until the next call of {@link #followTerms}. */
+    @Override
+    public synchronized void close() {
+        polling.ifPresent(current -> {
+            current.loops().close();
+            current.clients().forEach(WitnessClient::close);
+        });
+        polling = Optional.empty();
     }
 }

@@ -1,6 +1,10 @@
 package dev.portolan.replication.agent;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.LeaseTerms;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.lease.WitnessVote;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -9,50 +13,123 @@ import java.util.Optional;
 /**
  * The immutable state that decides whether this member may write a volume group at a given time.
  *
- * <p>A lease is timed on the member's own clocks from <em>before</em> the renewal request was sent.
- * A leader that later overwrites the Lease therefore knows when it expires at the latest. The
- * lease's age is the greater of its monotonic and wall-clock ages, because a suspend stops the
- * first clock and an adjustment moves the second.
+ * <p>A lease is timed on the member's own clocks from <em>before</em> its votes were requested. A
+ * leader that has sealed enough voters therefore knows when it expires at the latest. The lease's
+ * age is the greater of its monotonic and wall-clock ages, because a suspend stops the first clock
+ * and an adjustment moves the second.
  *
- * @param ledger the member's persisted role and fencing token (epoch)
+ * @param ledger the member's persisted role, fencing token (epoch) and lease terms
  * @param lease the latest successful renewal; writes are denied without one
+ * @param votes the votes in the ledger's epoch
+ * @param witnessedEpoch the highest epoch that a witness has reported; it ends the lease before the
+ *     ledger has it
  */
-public record WriteFence(EpochLedger ledger, Optional<Lease> lease) {
+public record WriteFence(
+        EpochLedger ledger, Optional<Lease> lease, LeaseVotes votes, Epoch witnessedEpoch) {
+    /** The number of times that each voter is asked during one lease. */
+    private static final int REQUESTS_PER_LEASE = 6;
+
     /** A renewed lease, with its start on both local clocks. */
-    public record Lease(Epoch epoch, long startNanos, Instant startTime, Duration duration) {}
+    public record Lease(Epoch epoch, long startNanos, Instant startTime, Duration duration) {
+        private boolean endsAfter(Lease other) {
+            return startNanos - other.startNanos > other.duration.toNanos() - duration.toNanos();
+        }
+    }
 
     static WriteFence closed(EpochLedger ledger) {
-        return new WriteFence(ledger, Optional.empty());
+        return new WriteFence(ledger, Optional.empty(), LeaseVotes.NONE, Epoch.NONE);
     }
 
-    /** Replaces the ledger, and drops the lease if the epoch or the role changed. */
+    /** Returns the time between two requests to the same voter. */
+    static Duration requestInterval(LeaseTerms terms) {
+        return Duration.ofNanos(terms.duration().toNanos() / REQUESTS_PER_LEASE);
+    }
+
+    /** Replaces the ledger, and drops the lease and the votes if the epoch or the role changed. */
     WriteFence withLedger(EpochLedger next) {
-        boolean leaseStillValid =
-                next.epochSeen().equals(ledger.epochSeen()) && next.role().equals(ledger.role());
-        return new WriteFence(next, leaseStillValid ? lease : Optional.empty());
+        return next.epochSeen().equals(ledger.epochSeen()) && next.role().equals(ledger.role())
+                ? new WriteFence(next, lease, votes, witnessedEpoch).counting(votes)
+                : new WriteFence(next, Optional.empty(), LeaseVotes.NONE, witnessedEpoch);
     }
 
-    WriteFence withRenewal(Lease renewed) {
-        return renewed.epoch().equals(ledger.epochSeen())
-                ? new WriteFence(ledger, Optional.of(renewed))
+    /** Returns the terms under which this member renews; empty unless it is the primary. */
+    Optional<LeaseTerms> terms() {
+        return witnessedEpoch.compareTo(ledger.epochSeen()) > 0 ? Optional.empty() : ledger.terms();
+    }
+
+    /**
+     * Starts a request for the control cluster's vote, unless the latest one is recent.
+     *
+     * @param token a positive number that no agent has used for this group
+     */
+    WriteFence withControlRequestIfDue(long token, LeaseVotes.Moment now) {
+        boolean due =
+                terms().filter(terms ->
+                                votes.requests().isEmpty()
+                                        || now.nanos() - votes.requests().getLast().asked().nanos()
+                                                >= requestInterval(terms).toNanos())
+                        .isPresent();
+        return due
+                ? new WriteFence(
+                        ledger,
+                        lease,
+                        votes.withRequest(new LeaseVotes.ControlRequest(token, now)),
+                        witnessedEpoch)
                 : this;
     }
 
     /**
-     * Shortens the current lease. Called before a renewal is sent, because a shorter duration may
-     * be stored even if the response is lost.
+     * Returns the report that confirms the terms and carries the latest request to the control
+     * cluster.
      */
-    WriteFence limitLeaseTo(Duration duration) {
-        return new WriteFence(
-                ledger,
-                lease.map(current ->
-                        current.duration().compareTo(duration) <= 0
-                                ? current
-                                : new Lease(
-                                        current.epoch(),
-                                        current.startNanos(),
-                                        current.startTime(),
-                                        duration)));
+    VolumeGroup.LeaseStatus leaseStatus() {
+        long request = votes.requests().isEmpty() ? 0 : votes.requests().getLast().token();
+        return terms().map(terms ->
+                        new VolumeGroup.LeaseStatus(terms.version(), terms.seconds(), request))
+                .orElse(VolumeGroup.LeaseStatus.NONE);
+    }
+
+    /** Counts the control cluster's vote, if the spec carries one. */
+    WriteFence withControlVote(VolumeGroup.Spec spec) {
+        return spec.epoch().equals(ledger.epochSeen())
+                ? counting(votes.withControlVote(spec.renewed()))
+                : this;
+    }
+
+    /**
+     * Counts a witness's answer to a request for {@code epoch} that was sent after {@code asked}.
+     */
+    WriteFence withWitnessVote(
+            ClusterName witness, Epoch epoch, LeaseVotes.Moment asked, WitnessVote vote) {
+        return switch (vote) {
+            case WitnessVote.Granted() ->
+                    epoch.equals(ledger.epochSeen())
+                            ? counting(votes.withWitnessVote(witness, asked))
+                            : this;
+            case WitnessVote.Superseded(Epoch newer) ->
+                    newer.compareTo(ledger.epochSeen()) > 0
+                            ? new WriteFence(ledger, Optional.empty(), LeaseVotes.NONE, newer)
+                            : this;
+            case WitnessVote.Refused _ -> this;
+        };
+    }
+
+    /**
+     * Extends the lease if the votes allow it. A lease is never shortened: after a change of the
+     * terms, the controller waits for one under the old terms to expire.
+     */
+    private WriteFence counting(LeaseVotes next) {
+        Optional<Lease> renewed =
+                terms().flatMap(terms ->
+                                next.majoritySince(terms)
+                                        .map(start ->
+                                                new Lease(
+                                                        terms.epoch(),
+                                                        start.nanos(),
+                                                        start.wall(),
+                                                        terms.duration())))
+                        .filter(candidate -> lease.isEmpty() || candidate.endsAfter(lease.get()));
+        return new WriteFence(ledger, renewed.or(() -> lease), next, witnessedEpoch);
     }
 
     /**
@@ -71,7 +148,7 @@ public record WriteFence(EpochLedger ledger, Optional<Lease> lease) {
         }
         if (lease.isEmpty()) {
             return Optional.of(
-                    "the lease of epoch " + ledger.epochSeen() + " has not been renewed yet");
+                    "the lease of epoch " + ledger.epochSeen() + " lacks a majority of votes");
         }
         Duration monotonicAge = Duration.ofNanos(nanos - lease.get().startNanos());
         Duration wallAge = Duration.between(lease.get().startTime(), wall);

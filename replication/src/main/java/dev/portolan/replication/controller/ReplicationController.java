@@ -91,7 +91,7 @@ public final class ReplicationController implements AutoCloseable {
                         new PlacementVerdictCache(placements, clock),
                         workers,
                         options.memberTimeout());
-        runner = new ReplicationEffectRunner(store, members, epochs, events, clock);
+        runner = new ReplicationEffectRunner(store, members, epochs, events);
         loop = Thread.ofVirtual().name("replication-loop").unstarted(this::run);
     }
 

@@ -17,15 +17,15 @@ import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.recovery.ReplicationEffect;
 import dev.portolan.replication.view.ApplicationViewReader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Executes the effects of one reconciliation of a ProtectedApplication against the store, the Raft
@@ -39,19 +39,13 @@ final class ReplicationEffectRunner {
     private final MemberPort members;
     private final EpochStore epochs;
     private final EventSink events;
-    private final InstantSource clock;
 
     ReplicationEffectRunner(
-            ResourceStore store,
-            MemberPort members,
-            EpochStore epochs,
-            EventSink events,
-            InstantSource clock) {
+            ResourceStore store, MemberPort members, EpochStore epochs, EventSink events) {
         this.store = store;
         this.members = members;
         this.epochs = epochs;
         this.events = events;
-        this.clock = clock;
     }
 
     void run(StoredObject application, List<ReplicationEffect> effects, Term term) {
@@ -59,7 +53,7 @@ final class ReplicationEffectRunner {
             boolean succeeded =
                     switch (effect) {
                         case ReplicationEffect.RaiseEpoch raise -> raiseEpoch(raise, term);
-                        case ReplicationEffect.SealLease seal -> sealLease(seal);
+                        case ReplicationEffect.UpdateLease update -> updateLease(update);
                         case ReplicationEffect.UpdateStatus update ->
                                 updateStatus(application, update);
                         case ReplicationEffect.ApplySpec apply -> {
@@ -109,28 +103,26 @@ final class ReplicationEffectRunner {
         };
     }
 
-    /**
-     * Overwrites the Lease with the new epoch and holder, so that the old holder cannot renew it.
-     * Returns false if the Lease changed since it was read.
-     */
-    private boolean sealLease(ReplicationEffect.SealLease seal) {
-        ResourceKey key = seal.lease().key();
-        Optional<StoredObject> current = store.get(key, ReadConsistency.LOCAL);
+    /** Returns false if the Lease changed since it was read. */
+    private boolean updateLease(ReplicationEffect.UpdateLease update) {
+        VolumeLease lease = update.lease();
+        Document content =
+                store.get(lease.key(), ReadConsistency.LOCAL)
+                        .map(current -> lease.mergeInto(current.content()))
+                        .orElseGet(lease::toDocument);
         Write write =
-                seal.expected().isEmpty() || current.isEmpty()
-                        ? Write.create(key, seal.lease().toDocument(clock.instant()))
-                        : Write.update(
-                                key,
-                                seal.lease().mergeInto(current.get().content(), clock.instant()),
-                                seal.expected().get());
-        boolean sealed = store.write(write) instanceof WriteOutcome.Written;
+                update.expected()
+                        .map(revision -> Write.update(lease.key(), content, revision))
+                        .orElseGet(() -> Write.create(lease.key(), lease.toDocument()));
+        boolean written = store.write(write) instanceof WriteOutcome.Written;
         LOG.info(
-                "event={} group={} epoch={} holder={}",
-                sealed ? "lease-sealed" : "lease-changed-before-the-seal",
-                seal.lease().group(),
-                seal.lease().epoch(),
-                seal.lease().holder());
-        return sealed;
+                "event={} group={} epoch={} holder={} terms=\"{}\"",
+                written ? "lease-updated" : "lease-update-conflicted",
+                lease.group(),
+                lease.epoch(),
+                lease.holder(),
+                lease.entries());
+        return written;
     }
 
     private void applySpec(ReplicationEffect.ApplySpec apply, Term term) {
@@ -146,12 +138,14 @@ final class ReplicationEffectRunner {
         object.set("spec", Json.tree(apply.spec()));
         try {
             members.apply(apply.member(), Document.wrap(object), term);
-            LOG.info(
-                    "event=spec-applied group={} member={} role={} epoch={}",
-                    apply.group(),
-                    apply.member(),
-                    apply.spec().role(),
-                    apply.spec().epoch());
+            // A primary's spec changes with every vote on its lease.
+            LOG.atLevel(apply.spec().renewed() == 0 ? Level.INFO : Level.DEBUG)
+                    .log(
+                            "event=spec-applied group={} member={} role={} epoch={}",
+                            apply.group(),
+                            apply.member(),
+                            apply.spec().role(),
+                            apply.spec().epoch());
         } catch (MemberException e) {
             LOG.warn(
                     "event=spec-apply-failed group={} member={} reason=\"{}\"",

@@ -9,35 +9,57 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Map;
 
 /**
- * The time-limited permission to write one volume group, stored as a {@code coordination.k8s.io/v1
- * Lease} with the epoch in an annotation.
+ * The controller's record of all lease terms under which a member may still write one volume group.
+ * It is stored as a {@code coordination.k8s.io/v1 Lease} in the control cluster. Agents never read
+ * it.
  *
- * <p>The holder's agent renews it. On an epoch change the controller <em>seals</em> it: it
- * overwrites the epoch and holder, so that the old holder's renewals conflict. {@code renewTime} is
- * informational and never decides expiry.
+ * <p>Terms are added before a spec carries them, and only while the record has their epoch. Every
+ * update is conditional, so a deposed leader cannot add terms that its successor overlooks.
  *
- * @param duration the validity in whole seconds, counted from just before a renewal is sent
+ * @param epoch the epoch of the latest grant
+ * @param holder the primary of that grant
+ * @param entries the terms, oldest first
  */
-public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Duration duration) {
+public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, List<Entry> entries) {
     private static final String EPOCH_ANNOTATION = "portolan.dev/epoch";
     private static final String GROUP_ANNOTATION = "portolan.dev/group";
-    private static final DateTimeFormatter MICRO_TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
+    private static final String TERMS_ANNOTATION = "portolan.dev/terms";
 
     public VolumeLease {
-        if (duration.toSeconds() < 1) {
-            throw new IllegalArgumentException(
-                    "the lease duration must be at least one second, not " + duration);
+        entries = List.copyOf(entries);
+    }
+
+    /**
+     * Terms that may be in use.
+     *
+     * @param guarded whether the primary's agent last reported that it stops every pod when the
+     *     lease ends
+     */
+    public record Entry(LeaseTerms terms, boolean guarded) {
+        /**
+         * Returns the placeholder for any terms that a member was given before the record was lost.
+         */
+        public static Entry unknown(Epoch epoch, ClusterName primary, long seconds) {
+            return new Entry(new LeaseTerms(epoch, 0, primary, List.of(), seconds), false);
         }
-        duration = Duration.ofSeconds(duration.toSeconds());
+
+        /** Returns false for a placeholder, whose witnesses are not known. */
+        public boolean hasKnownWitnesses() {
+            return terms.version() > 0;
+        }
+    }
+
+    private record EncodedEntries(List<Entry> entries) {
+        EncodedEntries {
+            entries = Json.listOrEmpty(entries);
+        }
     }
 
     public ResourceKey key() {
@@ -50,14 +72,15 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
      * @throws DocumentException if it is not a valid volume lease
      */
     public static VolumeLease read(Document document) {
+        Map<String, String> annotations = document.annotations();
         try {
             return new VolumeLease(
-                    GroupName.parse(document.annotations().getOrDefault(GROUP_ANNOTATION, "")),
-                    new Epoch(
-                            Long.parseLong(
-                                    document.annotations().getOrDefault(EPOCH_ANNOTATION, ""))),
+                    GroupName.parse(annotations.getOrDefault(GROUP_ANNOTATION, "")),
+                    new Epoch(Long.parseLong(annotations.getOrDefault(EPOCH_ANNOTATION, ""))),
                     new ClusterName(document.text("spec", "holderIdentity")),
-                    Duration.ofSeconds(document.at("spec", "leaseDurationSeconds").asLong()));
+                    Document.parse(annotations.getOrDefault(TERMS_ANNOTATION, "{}"))
+                            .read(EncodedEntries.class)
+                            .entries());
         } catch (IllegalArgumentException e) {
             throw new DocumentException(
                     "",
@@ -65,8 +88,8 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
         }
     }
 
-    /** Returns a new Lease object with {@code now} as its renewal time. */
-    public Document toDocument(Instant now) {
+    /** Returns a new Lease object. */
+    public Document toDocument() {
         ObjectNode lease =
                 Json.mapper()
                         .createObjectNode()
@@ -75,32 +98,21 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
         ResourceKey key = key();
         lease.withObject("/metadata")
                 .put("namespace", key.namespace().name())
-                .put("name", key.name())
-                .putObject("annotations")
-                .put(EPOCH_ANNOTATION, epoch.toString())
-                .put(GROUP_ANNOTATION, group.toString());
-        return Document.wrap(lease).edit(root -> writeSpec(root, now));
+                .put("name", key.name());
+        return mergeInto(Document.wrap(lease));
     }
 
-    /**
-     * Returns {@code current} with this lease's values and a new renewal time. Other fields are
-     * preserved.
-     */
-    public Document mergeInto(Document current, Instant now) {
+    /** Returns {@code current} with this record's values. Other fields are preserved. */
+    public Document mergeInto(Document current) {
         return current.edit(root -> {
             root.withObject("/metadata")
                     .withObject("/annotations")
                     .put(EPOCH_ANNOTATION, epoch.toString())
-                    .put(GROUP_ANNOTATION, group.toString());
-            writeSpec(root, now);
+                    .put(GROUP_ANNOTATION, group.toString())
+                    .put(TERMS_ANNOTATION, Json.tree(new EncodedEntries(entries)).toString());
+            root.withObject("/spec")
+                    .put("holderIdentity", holder.value())
+                    .put("leaseTransitions", (int) Math.min(epoch.value(), Integer.MAX_VALUE));
         });
-    }
-
-    private void writeSpec(ObjectNode root, Instant now) {
-        root.withObject("/spec")
-                .put("holderIdentity", holder.value())
-                .put("leaseDurationSeconds", (int) duration.toSeconds())
-                .put("leaseTransitions", (int) Math.min(epoch.value(), Integer.MAX_VALUE))
-                .put("renewTime", MICRO_TIME.format(now));
     }
 }

@@ -1,5 +1,6 @@
 /**
- * The Lease of a volume group's primary, shared by the replication controller and the volume agent.
+ * Leases by witnesses: the rule by which a replica member votes on its primary's lease, the client
+ * and server that carry those votes, and the controller's record of the terms in use.
  */
 @NullMarked
 package dev.portolan.replication.lease;

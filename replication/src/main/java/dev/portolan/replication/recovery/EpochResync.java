@@ -26,16 +26,18 @@ final class EpochResync {
     private EpochResync() {}
 
     /**
-     * Returns the next resynchronization step, or empty if the log is up to date or a lease already
-     * exists. Backups contain no leases, so a lease shows that no resynchronization is pending.
+     * Returns the next resynchronization step, or empty if the log is up to date. Backups contain
+     * no Leases, so a Lease shows that all members were queried. A request of the lost control
+     * cluster may arrive later than that, so a restored grant can still be overtaken.
      */
     static Optional<GroupDecision> decideIfBehind(GroupState state) {
-        if (state.group().lease().isPresent()) {
+        Grant grant = state.grant();
+        boolean hasLease = state.group().lease().isPresent();
+        if (hasLease && !grant.isRestored()) {
             return Optional.empty();
         }
-        Grant grant = state.grant();
         Optional<ClusterName> unreachable = firstUnreachableMember(state);
-        if (grant.isRestored() && unreachable.isPresent()) {
+        if (!hasLease && grant.isRestored() && unreachable.isPresent()) {
             return Optional.of(
                     state.unfenced(
                             state.transitionPhase(),
@@ -78,8 +80,8 @@ final class EpochResync {
     }
 
     /**
-     * Keeps the current primary at an epoch that an agent has seen but that no VolumeGroup spec
-     * assigns.
+     * Keeps the current primary after an agent has seen an epoch that no VolumeGroup spec assigns.
+     * That epoch may have had another primary, so it is skipped.
      */
     private static GroupDecision keepPrimary(GroupState state, Epoch highestSeen) {
         Grant grant = state.grant();
@@ -88,7 +90,7 @@ final class EpochResync {
                         .map(volumeGroup -> volumeGroup.status().generation())
                         .filter(generation -> generation.compareTo(grant.floor()) > 0)
                         .orElse(grant.floor());
-        return raiseEpochTo(state, highestSeen, grant.primary(), newest);
+        return raiseEpochTo(state, highestSeen.next(), grant.primary(), newest);
     }
 
     /**

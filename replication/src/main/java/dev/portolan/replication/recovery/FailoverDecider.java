@@ -6,7 +6,6 @@ import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.replication.planner.ReplicationPlanner;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
@@ -38,7 +37,7 @@ final class FailoverDecider {
         }
     }
 
-    /** Returns a decision to wait or to fail over, or empty if the primary's cluster is ready. */
+    /** Returns a decision to wait or to fail over, or empty if the primary is not lost. */
     static Optional<GroupDecision> decideIfPrimaryLost(GroupState state) {
         return state.timers()
                 .primaryLostSince()
@@ -63,7 +62,9 @@ final class FailoverDecider {
             return waiting(state, problem + "; failing over in " + formatSeconds(remaining));
         }
         return selectSuccessor(state, lostAt)
-                .map(candidate -> failOver(state, candidate, lostAt, outage))
+                .map(candidate ->
+                        state.stopIfUnfenceable()
+                                .orElseGet(() -> failOver(state, candidate, lostAt, outage)))
                 .orElseGet(() ->
                         waiting(
                                 state,
@@ -126,6 +127,8 @@ final class FailoverDecider {
                 .map(Candidate::new)
                 .filter(candidate -> !candidate.member().equals(grant.primary()))
                 .filter(candidate -> context.view().isReady(candidate.member()))
+// An older status may name a generation that the member has since replaced.
+.filter(candidate -> candidate.status().epochSeen().equals(grant.epoch()))
                 .filter(candidate -> GenerationLineage.contains(grant, candidate.status()))
                 .filter(candidate -> isFreshEnough(context, candidate, lostAt))
                 .min(
@@ -157,9 +160,7 @@ final class FailoverDecider {
         ReconcileTime now = context.now();
         Instant observedAt = now.wall().minus(now.uptime().minus(observedUptime));
         MemberCluster cluster = context.view().members().get(member);
-        return cluster == null
-                ? observedAt
-                : ReplicationPlanner.notReadySince(cluster).orElse(observedAt);
+        return cluster == null ? observedAt : cluster.lostSince().orElse(observedAt);
     }
 
     private static GroupDecision waiting(GroupState state, String reason) {

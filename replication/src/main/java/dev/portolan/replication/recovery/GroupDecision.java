@@ -2,11 +2,13 @@ package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.replication.planner.ReplicationPlanner;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -42,36 +44,57 @@ public record GroupDecision(
      * leader safely restarts the waits.
      *
      * @param epoch the epoch that the timers belong to
-     * @param sealedSince when the Lease was first observed with this epoch, after which the old
-     *     primary cannot renew it
+     * @param grantedSince when the grant of this epoch was first observed
      * @param stepDownSince when the step-down request was first observed
-     * @param primaryLostSince when the primary's cluster was first observed not ready
+     * @param primaryLostSince when the primary's cluster was first observed as lost
+     * @param closedSince for lease terms under which no renewal can start any more, when that was
+     *     first observed
      */
     public record WaitTimers(
             long epoch,
-            Optional<Duration> sealedSince,
+            Optional<Duration> grantedSince,
             Optional<Duration> stepDownSince,
-            Optional<Duration> primaryLostSince) {
+            Optional<Duration> primaryLostSince,
+            Map<LeaseTerms, Duration> closedSince) {
         public static final WaitTimers NONE =
-                new WaitTimers(0, Optional.empty(), Optional.empty(), Optional.empty());
+                new WaitTimers(0, Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
+
+        WaitTimers withClosedSince(Map<LeaseTerms, Duration> next) {
+            return new WaitTimers(
+                    epoch, grantedSince, stepDownSince, primaryLostSince, Map.copyOf(next));
+        }
 
         WaitTimers forEpoch(long newEpoch) {
             return newEpoch == epoch
                     ? this
                     : new WaitTimers(
-                            newEpoch, Optional.empty(), Optional.empty(), primaryLostSince);
+                            newEpoch,
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            closedSince);
         }
 
-        WaitTimers markSealed(Duration uptime) {
-            return sealedSince.isPresent()
+        WaitTimers markGranted(Duration uptime) {
+            return grantedSince.isPresent()
                     ? this
-                    : new WaitTimers(epoch, Optional.of(uptime), stepDownSince, primaryLostSince);
+                    : new WaitTimers(
+                            epoch,
+                            Optional.of(uptime),
+                            stepDownSince,
+                            primaryLostSince,
+                            closedSince);
         }
 
         WaitTimers markSteppingDown(Duration uptime) {
             return stepDownSince.isPresent()
                     ? this
-                    : new WaitTimers(epoch, sealedSince, Optional.of(uptime), primaryLostSince);
+                    : new WaitTimers(
+                            epoch,
+                            grantedSince,
+                            Optional.of(uptime),
+                            primaryLostSince,
+                            closedSince);
         }
 
         WaitTimers markPrimaryLost(boolean lost, Duration uptime) {
@@ -80,9 +103,10 @@ public record GroupDecision(
             }
             return new WaitTimers(
                     epoch,
-                    sealedSince,
+                    grantedSince,
                     stepDownSince,
-                    lost ? Optional.of(uptime) : Optional.empty());
+                    lost ? Optional.of(uptime) : Optional.empty(),
+                    closedSince);
         }
     }
 

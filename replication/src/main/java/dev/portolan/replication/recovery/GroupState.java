@@ -1,6 +1,7 @@
 package dev.portolan.replication.recovery;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
@@ -27,6 +28,29 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
     /** Returns the primary's VolumeGroup, or empty if it has none or is unreachable. */
     Optional<VolumeGroup> primaryVolumeGroup() {
         return volumeGroupOn(grant.primary());
+    }
+
+    /** Returns the primary's VolumeGroup if its spec shows that it was promoted in this epoch. */
+    Optional<VolumeGroup> promotedVolumeGroup() {
+        return primaryVolumeGroup()
+                .filter(volumeGroup ->
+                        volumeGroup.spec().epoch().equals(grant.epoch())
+                                && volumeGroup.spec().role() != VolumeGroup.Role.Candidate);
+    }
+
+    boolean isFirstEpoch() {
+        return grant.epoch().equals(Epoch.NONE.next());
+    }
+
+    /**
+     * Returns a decision to stop if the current primary could not be fenced after another grant.
+     */
+    Optional<GroupDecision> stopIfUnfenceable() {
+        return group.lease()
+                .flatMap(observed ->
+                        FencingProof.obstacle(
+                                this, observed.lease().entries(), grant.epoch().next()))
+                .map(message -> unfenced(ProtectionPhase.FencingUnverified, message));
     }
 
     Optional<VolumeGroup> volumeGroupOn(ClusterName member) {

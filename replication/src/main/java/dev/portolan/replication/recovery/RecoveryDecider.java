@@ -22,16 +22,17 @@ import java.util.Optional;
  * previous one stopped. Pure.
  *
  * <p>The grant is the log entry that names the one member that may write (primary) and its fencing
- * token (epoch). This order rules out two writers: raise the epoch in the Raft log; <em>seal</em>
- * the Lease by overwriting it with the new epoch; wait until older renewals have expired, unless
- * the old primary confirmed its step-down; then promote the new primary. A decision is
- * <em>unfenced</em> while the old primary may still write.
+ * token (epoch). This order rules out two writers: raise the epoch in the Raft log; seal the voters
+ * of the old lease and wait until it has expired, unless the old primary confirmed that it stopped
+ * ({@link FencingProof}); then promote the new primary. A decision is <em>unfenced</em> while the
+ * old primary may still write.
  *
  * <p>This class identifies the stage and delegates to {@link InitialGrantDecider}, {@link
  * PromotionDecider}, {@link SteadyStateDecider}, {@link FailbackDecider}, {@link FailoverDecider}
  * or {@link EpochResync}.
  */
 public final class RecoveryDecider {
+    private final Duration maxClockDrift;
     private final ReplicationPlanner planner;
     private final PromotionDecider promotion;
     private final SteadyStateDecider steadyState;
@@ -39,7 +40,8 @@ public final class RecoveryDecider {
 
     public RecoveryDecider(ReplicationOptions options) {
         planner = new ReplicationPlanner(options);
-        promotion = new PromotionDecider(options.maxClockDrift());
+        maxClockDrift = options.maxClockDrift();
+        promotion = new PromotionDecider(options);
         failback = new FailbackDecider(options);
         steadyState = new SteadyStateDecider(failback);
     }
@@ -57,7 +59,8 @@ public final class RecoveryDecider {
         WaitTimers timers =
                 observed.timers()
                         .forEpoch(grant.epoch().value())
-                        .markPrimaryLost(!context.view().isReady(grant.primary()), now);
+                        .markGranted(now)
+                        .markPrimaryLost(PrimaryHealth.isLost(observed), now);
         GroupState state = observed.withTimers(timers);
         // After a restore from a backup, members may know a higher epoch than the log.
         Optional<GroupDecision> resync = EpochResync.decideIfBehind(state);
@@ -69,48 +72,62 @@ public final class RecoveryDecider {
                         .lease()
                         .map(currentLease -> currentLease.lease().epoch())
                         .orElse(Epoch.NONE);
-        if (leaseEpoch.compareTo(grant.epoch()) < 0) {
-            return state.unfenced(
-                            state.transitionPhase(), "transferring the lease to the new epoch")
-                    .prependEffects(List.of(sealLease(state)));
-        }
         if (leaseEpoch.compareTo(grant.epoch()) > 0) {
             return state.unfenced(
                     state.transitionPhase(),
                     "the lease is newer than the grant that was read; retrying");
         }
-        return decideAfterSeal(state.withTimers(timers.markSealed(now)));
+        List<VolumeLease.Entry> recorded =
+                state.group()
+                        .lease()
+                        .map(stored -> stored.lease().entries())
+                        .orElseGet(() -> LeaseTermsPlanner.rebuild(state));
+        return decideUnderLease(FencingProof.evaluate(state, recorded, maxClockDrift));
     }
 
-    private static ReplicationEffect sealLease(GroupState state) {
-        Duration ttl = state.context().leaseTtl();
-        Optional<ApplicationView.ObservedLease> currentLease = state.group().lease();
-        // An earlier renewal is valid for its own duration, even if the policy now has a shorter
-        // TTL.
-        Duration longest =
-                currentLease
-                        .map(previous -> previous.lease().duration())
-                        .filter(previous -> previous.compareTo(ttl) > 0)
-                        .orElse(ttl);
-        return new ReplicationEffect.SealLease(
+    /**
+     * Decides the next step, and puts the update of the Lease before the effects that rely on it.
+     */
+    private GroupDecision decideUnderLease(FencingProof proof) {
+        GroupState state = proof.state();
+        ReplicationPlanner.Selection selection = selectReplicas(state);
+        Optional<VolumeGroup> promoted = state.promotedVolumeGroup();
+// The version of new terms derives from the revision of the stored Lease.
+boolean needsTerms = state.group().lease().isPresent() && promoted.map(volumeGroup -> isServing(state, volumeGroup))
+                        .orElseGet(() -> PromotionDecider.mayPromote(proof));
+        List<VolumeLease.Entry> entries =
+                needsTerms
+                        ? LeaseTermsPlanner.withDesiredTerms(
+                                state, proof.live(), selection.replicas())
+                        : proof.live();
+        var specs =
+                new VolumeGroupSpecs(
+                        state,
+                        selection,
+                        LeaseTermsPlanner.current(state, entries).map(VolumeLease.Entry::terms));
+        GroupDecision decision =
+                promoted.map(volumeGroup -> decideAfterPromotion(state, volumeGroup, specs))
+                        .orElseGet(() -> promotion.decide(proof, specs))
+                        .withReplicas(selection);
+        var lease =
                 new VolumeLease(
                         state.group().name(),
                         state.grant().epoch(),
                         state.grant().primary(),
-                        longest),
-                currentLease.map(ApplicationView.ObservedLease::revision));
+                        entries);
+        Optional<ApplicationView.ObservedLease> stored = state.group().lease();
+        return stored.map(ApplicationView.ObservedLease::lease).equals(Optional.of(lease))
+                ? decision
+                : decision.prependEffects(
+                        List.of(
+                                new ReplicationEffect.UpdateLease(
+                                        lease,
+                                        stored.map(ApplicationView.ObservedLease::revision))));
     }
 
-    private GroupDecision decideAfterSeal(GroupState state) {
-        VolumeGroupSpecs specs = new VolumeGroupSpecs(state, selectReplicas(state));
-        Optional<VolumeGroup> promoted =
-                state.primaryVolumeGroup()
-                        .filter(volumeGroup ->
-                                volumeGroup.spec().epoch().equals(state.grant().epoch()));
-        GroupDecision decision =
-                promoted.map(volumeGroup -> decideAfterPromotion(state, volumeGroup, specs))
-                        .orElseGet(() -> promotion.decide(state, specs));
-        return decision.withReplicas(specs.selection());
+    private static boolean isServing(GroupState state, VolumeGroup volumeGroup) {
+        return volumeGroup.spec().role() == VolumeGroup.Role.Primary
+                && state.finalGeneration().isEmpty();
     }
 
     /**
@@ -119,8 +136,7 @@ public final class RecoveryDecider {
      */
     private GroupDecision decideAfterPromotion(
             GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
-        return volumeGroup.spec().role() == VolumeGroup.Role.Primary
-                        && state.finalGeneration().isEmpty()
+        return isServing(state, volumeGroup)
                 ? steadyState.decide(state, volumeGroup, specs)
                 : failback.decide(state, volumeGroup, specs);
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * A side effect requested by the replication reconciler. Effects run in order. If a {@link
- * RaiseEpoch}, {@link SealLease} or {@link UpdateStatus} fails, the remaining effects are skipped
+ * RaiseEpoch}, {@link UpdateLease} or {@link UpdateStatus} fails, the remaining effects are skipped
  * and the next reconciliation starts from the stored state.
  */
 public sealed interface ReplicationEffect {
@@ -30,12 +30,13 @@ public sealed interface ReplicationEffect {
             implements ReplicationEffect {}
 
     /**
-     * Overwrites the Lease with the new epoch and primary, so that renewals by the old primary
-     * conflict.
+     * Stores the record of the lease terms that may be in use. It must succeed before a spec
+     * carries new terms.
      *
      * @param expected the revision to replace, or empty to create the Lease
      */
-    record SealLease(VolumeLease lease, Optional<Revision> expected) implements ReplicationEffect {}
+    record UpdateLease(VolumeLease lease, Optional<Revision> expected)
+            implements ReplicationEffect {}
 
     /** Applies a VolumeGroup spec to a member cluster. A failure does not stop later effects. */
     record ApplySpec(ClusterName member, GroupName group, VolumeGroup.Spec spec)

@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.model.volume.VolumeGroup.Role;
@@ -33,8 +34,15 @@ final class VolumeGroupSpecs {
     private final GroupView group;
     private final Grant grant;
     private final ReplicationPlanner.Selection selection;
+    private final Optional<LeaseTerms> terms;
 
-    VolumeGroupSpecs(GroupState state, ReplicationPlanner.Selection selection) {
+    /**
+     * @param terms the newest lease terms of the epoch, which must be recorded before a spec is
+     *     applied
+     */
+    VolumeGroupSpecs(
+            GroupState state, ReplicationPlanner.Selection selection, Optional<LeaseTerms> terms) {
+        this.terms = terms;
         context = state.context();
         group = state.group();
         grant = state.grant();
@@ -43,6 +51,14 @@ final class VolumeGroupSpecs {
 
     ReplicationPlanner.Selection selection() {
         return selection;
+    }
+
+    /**
+     * Returns the effect that tells the granted member its epoch, or empty if its spec is up to
+     * date.
+     */
+    Optional<ReplicationEffect> nominateIfChanged() {
+        return applyIfChanged(grant.primary(), desiredSpec(grant.primary(), Role.Candidate));
     }
 
     ReplicationEffect promotePrimary() {
@@ -117,11 +133,21 @@ final class VolumeGroupSpecs {
                 Optional.of(grant.floor()).filter(floor -> !floor.equals(Generation.NONE)),
                 isPrimary ? targets() : List.of(),
                 Math.max(interval.toSeconds(), MIN_SNAPSHOT_INTERVAL.toSeconds()),
-                context.leaseTtl().toSeconds(),
-                0,
+                role == Role.Primary ? controlVote() : 0,
                 Optional.of(grant.primary()),
                 storageOn(member),
-                Optional.empty());
+                terms.filter(_ -> role == Role.Primary));
+    }
+
+    /**
+     * Grants the primary's latest lease request. This is safe because the grant was read after the
+     * request.
+     */
+    private long controlVote() {
+        VolumeGroup primary = group.volumeGroups().get(grant.primary());
+        return primary != null && primary.status().epochSeen().equals(grant.epoch())
+                ? primary.status().lease().request()
+                : 0;
     }
 
     private List<Target> targets() {

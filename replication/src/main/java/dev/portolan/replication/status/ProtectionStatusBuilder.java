@@ -132,6 +132,11 @@ public final class ProtectionStatusBuilder {
     private static Condition fencedCondition(
             List<GroupDecision> decisions, boolean confirmed, Instant now) {
         String type = FENCED;
+        for (GroupDecision decision : decisions) {
+            if (decision.phase() == ProtectionPhase.FencingUnverified) {
+                return Condition.of(type, false, decision.phase().name(), decision.reason(), now);
+            }
+        }
         if (!confirmed) {
             return Condition.of(
                     type,

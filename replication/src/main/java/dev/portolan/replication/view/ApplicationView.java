@@ -49,7 +49,7 @@ public record ApplicationView(
      *
      * @param claims the group's claims, with federation-level storage class names
      * @param grant the member that may write (primary) and its fencing token (epoch), from a
-     *     linearizable read
+     *     linearizable read that began after the members had responded
      * @param reachable the members that responded to the request for their VolumeGroup
      * @param volumeGroups the VolumeGroup object of each reachable member that has one
      */

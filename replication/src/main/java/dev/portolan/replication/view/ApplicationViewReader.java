@@ -2,7 +2,6 @@ package dev.portolan.replication.view;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
@@ -30,18 +29,11 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -52,11 +44,9 @@ public final class ApplicationViewReader {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationViewReader.class);
 
     private final ResourceStore store;
-    private final MemberPort members;
+    private final VolumeGroupFetcher fetcher;
     private final EpochStore epochs;
     private final PlacementVerdictCache verdictCache;
-    private final ExecutorService executor;
-    private final Duration memberTimeout;
 
     public ApplicationViewReader(
             ResourceStore store,
@@ -66,11 +56,9 @@ public final class ApplicationViewReader {
             ExecutorService executor,
             Duration memberTimeout) {
         this.store = store;
-        this.members = members;
         this.epochs = epochs;
         this.verdictCache = verdictCache;
-        this.executor = executor;
-        this.memberTimeout = memberTimeout;
+        fetcher = new VolumeGroupFetcher(members, executor, memberTimeout);
     }
 
     public ApplicationView read(ProtectedApplication application) throws InterruptedException {
@@ -115,23 +103,30 @@ public final class ApplicationViewReader {
             Map<ClusterName, MemberCluster> clusters)
             throws InterruptedException {
         GroupName name = application.groupName(group);
-        Optional<Grant> grant = epochs.current(name);
         Optional<ObservedLease> lease =
                 get(VolumeGroup.leaseKey(name))
                         .flatMap(stored ->
                                 parse(stored, VolumeLease::read)
                                         .map(parsed ->
                                                 new ObservedLease(parsed, stored.revision())));
-        boolean queryAllMembers = lease.isEmpty() && grant.filter(Grant::isRestored).isPresent();
+        Optional<Grant> grantWithoutLease =
+                lease.isEmpty() ? epochs.current(name) : Optional.empty();
+        boolean queryAllMembers = grantWithoutLease.filter(Grant::isRestored).isPresent();
         List<ClusterName> queried =
-                grant.isEmpty()
+                lease.isEmpty() && grantWithoutLease.isEmpty()
                         ? List.of()
                         : clusters.values().stream()
                                 .filter(member -> queryAllMembers || member.isReady())
                                 .map(MemberCluster::name)
                                 .toList();
-        Map<ClusterName, VolumeGroup> volumeGroups = new HashMap<>();
-        Set<ClusterName> reachable = fetchVolumeGroups(name, queried, volumeGroups);
+        VolumeGroupFetcher.Responses responses =
+                fetcher.fetch(name, queried, lease.map(observed -> observed.lease().holder()));
+        // The control cluster may vote on a lease request only with a grant that it read
+        // afterwards.
+        Optional<Grant> grant =
+                lease.isEmpty() && grantWithoutLease.isEmpty()
+                        ? Optional.empty()
+                        : epochs.current(name);
         return new GroupView(
                 name,
                 workload.map(document ->
@@ -142,48 +137,8 @@ public final class ApplicationViewReader {
                         .orElse(List.of()),
                 grant,
                 lease,
-                reachable,
-                volumeGroups);
-    }
-
-    /**
-     * Queries the members in parallel and adds their VolumeGroup objects to the given map.
-     *
-     * @return the members that responded within the timeout
-     */
-    private Set<ClusterName> fetchVolumeGroups(
-            GroupName name, List<ClusterName> queried, Map<ClusterName, VolumeGroup> volumeGroups)
-            throws InterruptedException {
-        List<Callable<Optional<Document>>> calls = new ArrayList<>();
-        for (ClusterName member : queried) {
-            calls.add(() -> members.get(member, volumeGroupKey(name)));
-        }
-        Set<ClusterName> reachable = new HashSet<>();
-        List<Future<Optional<Document>>> responses =
-                executor.invokeAll(calls, memberTimeout.toMillis(), TimeUnit.MILLISECONDS);
-        for (int i = 0; i < queried.size(); i++) {
-            ClusterName member = queried.get(i);
-            try {
-                Optional<Document> volumeGroup = responses.get(i).get();
-                volumeGroup
-                        .map(VolumeGroup::read)
-                        .ifPresent(parsed -> volumeGroups.put(member, parsed));
-                reachable.add(member);
-            } catch (CancellationException e) {
-                LOG.debug("event=member-slow member={} group={}", member, name);
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof MemberException)) {
-                    LOG.warn("event=volume-group-read-failed member={} group={}", member, name, e);
-                }
-            } catch (DocumentException e) {
-                LOG.warn(
-                        "event=volume-group-invalid member={} group={} reason=\"{}\"",
-                        member,
-                        name,
-                        e.getMessage());
-            }
-        }
-        return reachable;
+                responses.reachable(),
+                responses.volumeGroups());
     }
 
     public static ResourceKey volumeGroupKey(GroupName name) {

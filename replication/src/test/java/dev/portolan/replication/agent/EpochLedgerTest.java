@@ -2,21 +2,27 @@ package dev.portolan.replication.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
+import dev.portolan.replication.lease.WitnessVote;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tests the rules that keep two member clusters from writing the same replicated volumes. A member
@@ -84,12 +90,10 @@ class EpochLedgerTest {
     @Test
     void leaseExpiresByWhicheverClockAdvancedFurther() {
         Instant wall = Instant.parse("2026-01-01T00:00:00Z");
-        EpochLedger writer = INITIAL.applySpec(spec(Role.Primary, 1)).markAsWriter();
         WriteFence fence =
-                WriteFence.closed(writer)
-                        .withRenewal(
-                                new WriteFence.Lease(
-                                        new Epoch(1), 1_000, wall, Duration.ofSeconds(4)));
+                primaryWith()
+                        .withControlRequestIfDue(7, new LeaseVotes.Moment(1_000, wall))
+                        .withControlVote(primarySpec(1, 7));
         long nanosPerSecond = 1_000_000_000L;
         assertThat(fence.denialReason(1_000 + 3 * nanosPerSecond, wall.plusSeconds(3), NO_MARGIN))
                 .isEmpty();
@@ -107,21 +111,106 @@ class EpochLedgerTest {
                 .isPresent();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "b, b, true",
+        "b, c, false",
+        "b c, b, false",
+        "b c, b c, true",
+        "b c, b control, true",
+        "b c, control, false",
+        "b c d, b b, false",
+        "b c d, c d, true"
+    })
+    void renewalNeedsAMajorityOfTheVoters(String witnesses, String voters, boolean renewed) {
+        WriteFence fence = primaryWith(witnesses.split(" ", -1));
+        for (String voter : voters.split(" ", -1)) {
+            fence =
+                    voter.equals("control")
+                            ? fence.withControlRequestIfDue(7, at(0))
+                                    .withControlVote(primarySpec(1, 7))
+                            : granted(fence, voter, 1, 0);
+        }
+        assertThat(fence.lease().isPresent()).isEqualTo(renewed);
+    }
+
     @Test
-    void leaseOfAnotherEpochDoesNotPermitWrites() {
-        EpochLedger writer = INITIAL.applySpec(spec(Role.Primary, 2)).markAsWriter();
+    void leaseStartsWithTheOldestVoteOfTheMajority() {
         WriteFence fence =
-                WriteFence.closed(writer)
-                        .withRenewal(
-                                new WriteFence.Lease(
-                                        new Epoch(1), 0, Instant.EPOCH, Duration.ofSeconds(4)));
-        assertThat(fence.denialReason(0, Instant.EPOCH, NO_MARGIN)).isPresent();
+                granted(
+                        granted(granted(primaryWith("b", "c", "d"), "b", 1, 10), "c", 1, 30),
+                        "d",
+                        1,
+                        20);
+        assertThat(fence.lease().orElseThrow().startNanos()).isEqualTo(20);
+    }
+
+    @Test
+    void ignoresVotesOfAnotherEpochOrProcess() {
+        assertThat(granted(primaryWith("b"), "b", 2, 0).lease()).isEmpty();
+        assertThat(
+                        primaryWith()
+                                .withControlRequestIfDue(7, at(0))
+                                .withControlVote(primarySpec(1, 8))
+                                .lease())
+                .isEmpty();
+    }
+
+    @Test
+    void laterEpochAtAWitnessEndsTheLeaseForGood() {
+        WriteFence deposed =
+                granted(primaryWith("b"), "b", 1, 0)
+                        .withWitnessVote(
+                                new ClusterName("b"),
+                                new Epoch(1),
+                                at(1),
+                                new WitnessVote.Superseded(new Epoch(2)));
+        assertThat(deposed.lease()).isEmpty();
+        assertThat(granted(deposed, "b", 1, 2).lease()).isEmpty();
+    }
+
+    @Test
+    void delayedSpecsUndoNeitherTermsNorPromotion() {
+        EpochLedger primary = INITIAL.applySpec(primarySpec(5, 0, "b"));
+        assertThat(primary.applySpec(primarySpec(4, 0, "c"))).isEqualTo(primary);
+        assertThat(primary.applySpec(spec(Role.Candidate, 1))).isEqualTo(primary);
+    }
+
+    private static WriteFence granted(
+            WriteFence fence, String witness, long epoch, long askedNanos) {
+        return fence.withWitnessVote(
+                new ClusterName(witness),
+                new Epoch(epoch),
+                at(askedNanos),
+                new WitnessVote.Granted());
+    }
+
+    private static LeaseVotes.Moment at(long nanos) {
+        return new LeaseVotes.Moment(nanos, Instant.EPOCH);
+    }
+
+    private static WriteFence primaryWith(String... witnesses) {
+        return WriteFence.closed(INITIAL.applySpec(primarySpec(1, 0, witnesses)).markAsWriter());
+    }
+
+    private static VolumeGroup.Spec primarySpec(
+            long version, long controlVote, String... witnesses) {
+        List<VolumeGroup.Target> targets =
+                Stream.of(witnesses)
+                        .map(name -> new VolumeGroup.Target(new ClusterName(name), name, 7071))
+                        .toList();
+        return spec(Role.Primary, 1)
+                .withLease(
+                        Optional.of(
+                                new LeaseTerms(
+                                        new Epoch(1), version, new ClusterName("a"), targets, 4)),
+                        controlVote);
     }
 
     @Test
     void survivesJsonRoundTrip() {
         EpochLedger ledger =
-                INITIAL.applySpec(spec(Role.Primary, 3))
+                INITIAL.applySpec(primarySpec(3, 0, "b"))
                         .markAsWriter()
                         .withStepDown(new Generation(9));
         assertThat(

@@ -2,53 +2,55 @@ package dev.portolan.replication.agent;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.model.volume.VolumeGroup.Role;
 import dev.portolan.replication.generation.GenerationId;
-import dev.portolan.replication.lease.VolumeLease;
-import dev.portolan.replication.view.ApplicationView.ObservedLease;
+import dev.portolan.replication.lease.WitnessVote;
+import dev.portolan.replication.mover.TransferHello;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
- * A volume agent for the fencing simulation: the real {@link EpochLedger} and {@link WriteFence}
- * over a volume that is a list of integers. Persistent state survives {@link #restart}. A paused
- * agent does nothing, and handles pending responses when it resumes.
+ * A volume agent for the fencing simulation: the real {@link EpochLedger}, {@link WriteFence},
+ * {@link WitnessVote} and {@link TransferAdmission} over a volume that is a list of integers.
+ * Persistent state survives {@link #restart}. A paused agent does nothing, and handles pending
+ * responses when it resumes.
  *
  * <p>As primary, the agent writes under a lease and sends numbered snapshots (generations) to its
  * peers. Each grant of that role has a higher epoch, the fencing token.
  */
 public final class SimulatedAgent {
-    private static final Duration LEASE_DURATION = Duration.ofSeconds(2);
+    private static final GroupName GROUP = GroupName.parse("shop/orders/data");
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final long SNAPSHOT_INTERVAL_MILLIS = 700;
 
-    /** The simulated clock, network and control cluster, and the callbacks that record history. */
+    /** The simulated clock and network, and the callbacks that record history. */
     public interface Environment {
         long nowMillis();
 
         /** Returns true once fault injection has ended. */
         boolean isFaultFree();
 
-        Random random();
+        RandomGenerator random();
 
         void schedule(long delayMillis, Runnable action);
 
-        boolean reachesControl(ClusterName member);
+        /** Sends a message, which may be lost or delayed, to another member's agent. */
+        void send(ClusterName from, ClusterName to, Consumer<SimulatedAgent> delivery);
 
-        Optional<ObservedLease> lease();
-
-        boolean renew(VolumeLease renewed, Revision expected);
-
-        Optional<SimulatedAgent> peer(ClusterName from, ClusterName to);
+        /** Called after every event that may open a write gate. */
+        void checkGates();
 
         void onWrite(ClusterName member, long epoch, int value);
 
@@ -68,8 +70,15 @@ public final class SimulatedAgent {
     private Optional<VolumeGroup.Spec> storedSpec = Optional.empty();
     private VolumeGroup.Status status = VolumeGroup.Status.EMPTY;
     private boolean paused;
-    private boolean renewing;
-    private long renewalStartMillis;
+    private boolean podsOutliveAgent;
+    private boolean apiServerUp = true;
+
+    /** The fence of the previous process, whose lease the watchdog still enforces. */
+    private Optional<WriteFence> watchdogFence = Optional.empty();
+
+    private int incarnation;
+    private long nextWitnessRequestMillis;
+    private Optional<GenerationId> lastSent = Optional.empty();
     private long lastSnapshotMillis = -SNAPSHOT_INTERVAL_MILLIS;
 
     public SimulatedAgent(ClusterName self, Environment environment, double clockRate) {
@@ -86,58 +95,99 @@ public final class SimulatedAgent {
 
     public Optional<VolumeGroup> volumeGroup() {
         return storedSpec.map(
-                spec -> new VolumeGroup(new Namespace("shop"), "orders-data", spec, status));
+                spec -> new VolumeGroup(GROUP.namespace(), "orders-data", spec, status));
     }
 
-    public void pause() {
+    public void setApiServerUp(boolean up) {
+        apiServerUp = up;
+    }
+
+    public boolean isApiServerUp() {
+        return apiServerUp;
+    }
+
+    /**
+     * Stops the agent until {@link #resume}.
+     *
+     * @param podsKeepRunning whether only the agent stops, so that pods write until the lease ends
+     */
+    public void pause(boolean podsKeepRunning) {
         paused = true;
+        podsOutliveAgent = podsKeepRunning;
+        environment.checkGates();
     }
 
     public void resume() {
         paused = false;
-        List.copyOf(deferredActions).forEach(action -> environment.schedule(0, action));
+        deferredActions.forEach(action -> environment.schedule(0, () -> whenRunning(action)));
         deferredActions.clear();
+        environment.checkGates();
     }
 
     public boolean isPaused() {
-        return paused;
+        return paused && !podsOutliveAgent;
     }
 
-    /** Simulates a power cycle, which loses the lease and other in-memory state. */
+    /** Restarts the process, which loses its votes and other in-memory state. */
     public void restart() {
+        if (fence.lease().isPresent()) {
+            watchdogFence = Optional.of(fence);
+        }
         fence = WriteFence.closed(fence.ledger());
         observedSpec = Optional.empty();
-        renewing = false;
+        incarnation++;
+    }
+
+    public Optional<LeaseTerms> terms() {
+        return fence.terms();
     }
 
     public boolean isWritable() {
-        return !paused && fence.denialReason(nanos(), wall(), Duration.ZERO).isEmpty();
+        return !isPaused()
+                && ledger().isWriter()
+                && (permitsWrites(fence) || watchdogFence.filter(this::permitsWrites).isPresent());
     }
 
-    /** Simulates the pod: appends a value if the fence permits it. */
-    public void write() {
+    private boolean permitsWrites(WriteFence candidate) {
+        return candidate.lease().isPresent()
+                && candidate.ledger().epochSeen().equals(ledger().epochSeen())
+                && candidate.denialReason(nanos(), wall(), Duration.ZERO).isEmpty();
+    }
+
+    /**
+     * Runs the pod, which appends a value if the fence permits it, and each of the agent's loops
+     * once.
+     */
+    public void tick() {
         if (isWritable()) {
             int value = environment.random().nextInt();
             volume.add(value);
             environment.onWrite(self, ledger().epochSeen().value(), value);
         }
-    }
-
-    public void tick() {
         if (paused) {
             return;
         }
-        storedSpec
-                .filter(spec -> spec.epoch().compareTo(ledger().epochSeen()) >= 0)
-                .ifPresent(spec -> observedSpec = Optional.of(spec));
-        observedSpec.ifPresent(spec -> {
-            updateLedger(ledger().applySpec(spec));
-            runNextAction(spec);
-        });
-        renew();
-        if (environment.random().nextInt(3) == 0) {
+        if (apiServerUp
+                && storedSpec.isPresent()
+                && storedSpec.get().epoch().compareTo(ledger().epochSeen()) >= 0) {
+            observedSpec = storedSpec;
+            fence = fence.withControlVote(storedSpec.get());
+        }
+        updateLedger(ledger().supersededBy(fence.witnessedEpoch()));
+        if (observedSpec.isPresent()) {
+            updateLedger(ledger().applySpec(observedSpec.get()));
+            runNextAction(observedSpec.get());
+        }
+        fence.terms().ifPresent(this::askWitnesses);
+        if (apiServerUp
+                && observedSpec.isPresent()
+                && (environment.isFaultFree() || environment.random().nextBoolean())) {
+            fence =
+                    fence.withControlRequestIfDue(
+                            environment.random().nextLong(1, Long.MAX_VALUE), now());
             status = buildStatus();
         }
+        environment.checkGates();
     }
 
     private void runNextAction(VolumeGroup.Spec spec) {
@@ -179,7 +229,7 @@ public final class SimulatedAgent {
     private void promote(Generation from) {
         Optional<Snapshot> newest =
                 Optional.ofNullable(generations.lastEntry())
-                        .map(java.util.Map.Entry::getValue)
+                        .map(Map.Entry::getValue)
                         .filter(snapshot ->
                                 snapshot.id().epoch().next().equals(ledger().epochSeen()))
                         .filter(snapshot -> snapshot.id().number().compareTo(from) > 0);
@@ -231,107 +281,62 @@ public final class SimulatedAgent {
             return;
         }
         Snapshot snapshot = generations.lastEntry().getValue();
-        Epoch epoch = ledger().epochSeen();
+        // A snapshot is sent when it is new, and sometimes again, because it may have been lost.
+        if (lastSent.equals(Optional.of(snapshot.id())) && environment.random().nextInt(3) > 0) {
+            return;
+        }
+        lastSent = Optional.of(snapshot.id());
+        var hello = new TransferHello(GROUP, ledger().epochSeen(), self, snapshot.id());
         for (VolumeGroup.Target target : spec.sendTo()) {
-            environment.schedule(
-                    30 + environment.random().nextInt(1_000),
-                    () ->
-                            environment
-                                    .peer(self, target.member())
-                                    .ifPresent(peer -> peer.receive(self, epoch, snapshot)));
+            environment.send(
+                    self,
+                    target.member(),
+                    peer -> peer.whenRunning(() -> peer.receive(hello, snapshot)));
         }
     }
 
-    private void receive(ClusterName sender, Epoch epoch, Snapshot snapshot) {
-        whenRunning(() -> {
-            boolean admitted =
-                    epoch.equals(ledger().epochSeen())
-                            && ledger().role().equals(Optional.of(Role.Secondary))
-                            && ledger().writer().equals(Epoch.NONE)
-                            && observedSpec
-                                    .flatMap(VolumeGroup.Spec::primary)
-                                    .equals(Optional.of(sender))
-                            && (generations.isEmpty()
-                                    || generations.lastKey().compareTo(snapshot.id()) <= 0);
-            if (admitted) {
-                store(snapshot);
-            }
-        });
+    private void receive(TransferHello hello, Snapshot snapshot) {
+        var admission =
+                new TransferAdmission(
+                        self,
+                        ledger(),
+                        observedSpec.flatMap(VolumeGroup.Spec::primary),
+                        Optional.ofNullable(generations.lastEntry()).map(Map.Entry::getKey));
+        if (admission.rejectionReason(hello).isEmpty()) {
+            store(snapshot);
+        }
     }
 
-    /** Reads the lease, records the time, and renews. Every message is delayed and may be lost. */
-    private void renew() {
-        boolean timedOut = environment.nowMillis() - renewalStartMillis > 1_500;
-        if (!ledger().role().equals(Optional.of(Role.Primary)) || (renewing && !timedOut)) {
+    private void askWitnesses(LeaseTerms terms) {
+        if (environment.nowMillis() < nextWitnessRequestMillis) {
             return;
         }
-        renewing = true;
-        renewalStartMillis = environment.nowMillis();
-        if (environment.reachesControl(self)) {
-            environment.schedule(
-                    randomLatencyMillis(),
-                    () -> {
-                        Optional<ObservedLease> observed = environment.lease();
-                        environment.schedule(
-                                randomLatencyMillis(), () -> whenRunning(() -> renew(observed)));
-                    });
+        nextWitnessRequestMillis =
+                environment.nowMillis() + WriteFence.requestInterval(terms).toMillis();
+        LeaseVotes.Moment asked = now();
+        int asker = incarnation;
+        for (VolumeGroup.Target witness : terms.witnesses()) {
+            Consumer<WitnessVote> count =
+                    vote -> {
+                        if (incarnation == asker) {
+                            fence =
+                                    fence.withWitnessVote(
+                                            witness.member(), terms.epoch(), asked, vote);
+                            environment.checkGates();
+                        }
+                    };
+            environment.send(
+                    self,
+                    witness.member(),
+                    peer -> peer.whenRunning(() -> peer.vote(self, terms.epoch(), count)));
         }
     }
 
-    private void renew(Optional<ObservedLease> observed) {
-        Epoch epoch = ledger().epochSeen();
-        if (observed.isEmpty()) {
-            renewing = false;
-            return;
+    private void vote(ClusterName primary, Epoch epoch, Consumer<WitnessVote> count) {
+        if (apiServerUp) {
+            WitnessVote vote = WitnessVote.cast(volumeGroup(), GROUP, primary, epoch);
+            environment.send(self, primary, peer -> peer.whenRunning(() -> count.accept(vote)));
         }
-        VolumeLease lease = observed.get().lease();
-        if (lease.epoch().compareTo(epoch) > 0) {
-            updateLedger(ledger().supersededBy(lease.epoch()));
-        }
-        if (!lease.epoch().equals(epoch) || !lease.holder().equals(self)) {
-            renewing = false;
-            return;
-        }
-        long nanos = nanos();
-        Instant wall = wall();
-        environment.schedule(
-                randomLatencyMillis(),
-                () -> {
-                    if (!environment.reachesControl(self)) {
-                        return;
-                    }
-                    boolean renewed =
-                            environment.renew(
-                                    new VolumeLease(lease.group(), epoch, self, LEASE_DURATION),
-                                    observed.get().revision());
-                    if (environment.reachesControl(self)) {
-                        environment.schedule(
-                                randomLatencyMillis(),
-                                () ->
-                                        whenRunning(() -> {
-                                            renewing = false;
-                                            if (renewed) {
-                                                fence =
-                                                        fence.withRenewal(
-                                                                new WriteFence.Lease(
-                                                                        epoch,
-                                                                        nanos,
-                                                                        wall,
-                                                                        LEASE_DURATION));
-                                            }
-                                        }));
-                    }
-                });
-    }
-
-    private long randomLatencyMillis() {
-        return 10L
-                + environment
-                        .random()
-                        .nextInt(
-                                environment.isFaultFree() || environment.random().nextInt(10) > 0
-                                        ? 120
-                                        : 1_500);
     }
 
     private void whenRunning(Runnable action) {
@@ -347,21 +352,23 @@ public final class SimulatedAgent {
                 generations.isEmpty()
                         ? Optional.empty()
                         : Optional.of(generations.lastEntry().getValue());
-        return new VolumeGroup.Status(
-                ledger().epochSeen(),
-                ledger().isWriter() && isWritable(),
-                newest.map(snapshot -> snapshot.id().number()).orElse(Generation.NONE),
-                newest.map(snapshot ->
-                        Instant.parse("2026-01-01T00:00:00Z").plusMillis(snapshot.timeMillis())),
-                newest.isPresent(),
-                List.of(),
-                7070,
-                "",
-                newest.map(snapshot -> snapshot.id().epoch()).orElse(Epoch.NONE),
-                ledger().stepDown(),
-                0,
-                VolumeGroup.LeaseStatus.NONE,
-                VolumeGroup.Host.NONE);
+        VolumeGroup.Status fencing =
+                VolumeGroup.Status.EMPTY
+                        .withFencing(ledger().epochSeen(), isWritable(), ledger().stepDown())
+                        .withTransfers(7070, List.of())
+                        .withWitnessPort(7071)
+                        .withLease(fence.leaseStatus());
+        return newest.map(snapshot ->
+                        fencing.withGeneration(
+                                snapshot.id().epoch(),
+                                snapshot.id().number(),
+                                Optional.of(START.plusMillis(snapshot.timeMillis())),
+                                true))
+                .orElse(fencing);
+    }
+
+    private LeaseVotes.Moment now() {
+        return new LeaseVotes.Moment(nanos(), wall());
     }
 
     private EpochLedger ledger() {

@@ -79,6 +79,7 @@ class TransferAdmissionTest {
                         new Epoch(5),
                         Optional.of(role),
                         new Epoch(writerEpoch),
+                        Optional.empty(),
                         Optional.empty()),
                 Optional.of(PRIMARY),
                 Optional.of(new GenerationId(new Epoch(5), new Generation(newestGeneration))));

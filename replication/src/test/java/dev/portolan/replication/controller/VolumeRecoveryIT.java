@@ -143,6 +143,67 @@ class VolumeRecoveryIT {
         }
     }
 
+    @Test
+    void primaryKeepsWritingWithoutTheControlClusterAndItsApiServer() throws Exception {
+        try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon");
+                WriterPod fra = new WriterPod(federation, "fra")) {
+            protectWithWitness(federation);
+            federation.stopLeader();
+            federation.member("fra").setReachable(false);
+            assertWritesForTwoLeases(fra);
+
+            fra.pause();
+            federation.agent("fra").close();
+            federation.startAgent("fra");
+            await("a renewal under the ledger's terms")
+                    .atMost(TIMEOUT)
+                    .until(() ->
+                            federation.agent("fra").gate().tryWrite(SHOP, CLAIM, epoch -> {})
+                                    instanceof WriteGate.Permitted);
+
+            fra.resume();
+            federation.member("lon").setReachable(false);
+            await("no majority").atMost(TIMEOUT).until(() -> fra.lastDenial().isPresent());
+        }
+    }
+
+    @Test
+    void primaryKeepsWritingWhileItsOnlyWitnessHangs() throws Exception {
+        try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon");
+                WriterPod fra = new WriterPod(federation, "fra")) {
+            protectWithWitness(federation);
+            federation.agent("lon").close();
+            federation.member("lon").hang();
+            assertWritesForTwoLeases(fra);
+        }
+    }
+
+    private static void protectWithWitness(ReplicationTestbed federation) {
+        federation.protect("fra", "fra");
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        federation.status().phase().equals("Protected")
+                                && federation.member("fra").listGroups().stream()
+                                        .anyMatch(group ->
+                                                group.spec()
+                                                        .lease()
+                                                        .filter(terms ->
+                                                                !terms.witnesses().isEmpty()
+                                                                        && terms.version()
+                                                                                == group.status()
+                                                                                        .lease()
+                                                                                        .version())
+                                                        .isPresent()));
+    }
+
+    private static void assertWritesForTwoLeases(WriterPod pod) {
+        await().pollInterval(Duration.ofMillis(20))
+                .during(Duration.ofSeconds(4))
+                .atMost(TIMEOUT)
+                .failFast(() -> assertThat(pod.lastDenial()).isEmpty())
+                .until(() -> !pod.epochs().isEmpty());
+    }
+
     private static void awaitPrimary(ReplicationTestbed federation, String member, long epoch) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> {

@@ -4,6 +4,7 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.ClaimMounts;
@@ -22,6 +23,7 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     private final Path claimsRoot;
     private final Map<String, Document> objects = new ConcurrentHashMap<>();
     private volatile boolean reachable = true;
+    private volatile boolean hanging;
     private Term highestTerm = new Term(0);
 
     public FakeVolumeMember(Path claimsRoot) {
@@ -30,6 +32,15 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
 
     public void setReachable(boolean value) {
         reachable = value;
+    }
+
+    /** Makes the control cluster's reads hang, as after a power cut that it has not noticed yet. */
+    public void hang() {
+        hanging = true;
+    }
+
+    boolean isHanging() {
+        return hanging;
     }
 
     public boolean isReachable() {
@@ -59,6 +70,12 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     public List<VolumeGroup> listGroups() {
         requireReachable();
         return objects.values().stream().map(VolumeGroup::read).toList();
+    }
+
+    @Override
+    public Optional<VolumeGroup> find(GroupName group) {
+        requireReachable();
+        return get(VolumeGroup.objectName(group)).map(VolumeGroup::read);
     }
 
     @Override

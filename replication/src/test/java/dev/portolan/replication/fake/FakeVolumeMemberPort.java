@@ -9,6 +9,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,14 @@ public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
         implements MemberPort {
     @Override
     public Optional<Document> get(ClusterName member, ResourceKey key) {
+        if (requireReachable(member).isHanging()) {
+            try {
+                Thread.sleep(Duration.ofMinutes(1));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new MemberException(member, MemberException.Reason.UNREACHABLE, "timed out");
+            }
+        }
         return requireReachable(member).get(key.name());
     }
 

@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,7 @@ public final class ReplicationTestbed implements AutoCloseable {
     private final FakeEpochs epochs = new FakeEpochs();
     private final Map<ClusterName, FakeVolumeMember> members = new LinkedHashMap<>();
     private final Map<ClusterName, VolumeAgent> agents = new LinkedHashMap<>();
+    private final Map<String, LoopbackAgentNetwork> networks = new HashMap<>();
     private final List<String> events = new ArrayList<>();
     private ReplicationController controller;
 
@@ -95,9 +97,8 @@ public final class ReplicationTestbed implements AutoCloseable {
                         cluster,
                         new AgentPorts(
                                 member,
-                                new FakeLeaseApi(store, member::isReachable, clock),
                                 member,
-                                new LoopbackAgentNetwork(),
+                                network(name),
                                 new AgentClock(System::nanoTime, clock),
                                 PauseBarrier.NEVER_PAUSED),
                         dataDirectory(name),
@@ -107,6 +108,10 @@ public final class ReplicationTestbed implements AutoCloseable {
                                 Duration.ofSeconds(5),
                                 Duration.ofSeconds(3),
                                 authority.issue(cluster).tls())));
+    }
+
+    private LoopbackAgentNetwork network(String name) {
+        return networks.computeIfAbsent(name, _ -> new LoopbackAgentNetwork());
     }
 
     /** Stores the MemberCluster with the given Ready condition. */
@@ -121,14 +126,19 @@ public final class ReplicationTestbed implements AutoCloseable {
                 (ready ? member.readySince(now) : member.notReadySince(now)).document());
     }
 
-    /** Makes a member unreachable and not ready. Its agent keeps running without API access. */
+    /**
+     * Makes a member unreachable and not ready. Its agent keeps running without API access or
+     * peers.
+     */
     public void isolate(String name) {
         member(name).setReachable(false);
+        network(name).setIsolated(true);
         setReady(name, false);
     }
 
     public void heal(String name) {
         member(name).setReachable(true);
+        network(name).setIsolated(false);
         setReady(name, true);
     }
 
@@ -176,6 +186,11 @@ public final class ReplicationTestbed implements AutoCloseable {
         startLeader(1);
     }
 
+    /** Simulates an outage of the control cluster, until {@link #startLeader}. */
+    public void stopLeader() {
+        controller.close();
+    }
+
     /** Simulates a leader change by replacing the controller, which loses its in-memory state. */
     public void startLeader(long term) {
         if (controller != null) {
@@ -193,7 +208,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                                 Duration.ofMillis(200),
                                 Duration.ofMillis(50),
                                 Duration.ofMillis(200),
-                                Duration.ofSeconds(1),
+                                Duration.ofSeconds(2),
                                 Duration.ofSeconds(5),
                                 Duration.ofMillis(500),
                                 Duration.ofSeconds(30)),

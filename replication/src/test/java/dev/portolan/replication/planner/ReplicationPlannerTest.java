@@ -61,6 +61,20 @@ class ReplicationPlannerTest {
     }
 
     @Test
+    void keepsCurrentReplicaWhoseStorageClassHasVanished() {
+        assertThat(
+                        select(
+                                        spec(1, "region"),
+                                        List.of("vir"),
+                                        "",
+                                        fra(),
+                                        clusterWithStorage("lon"),
+                                        aCluster("vir"))
+                                .replicas())
+                .containsExactly(new ClusterName("vir"));
+    }
+
+    @Test
     void replacesUnreadyReplicaOnlyAfterGracePeriod() {
         MemberClusterFixture recentlyLost =
                 clusterWithStorage("vir").notReadySince(NOW.minusSeconds(10));

@@ -2,9 +2,13 @@ package dev.portolan.replication.simulation;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
@@ -17,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The fixed objects of {@link FencingSimulation}: the application, its policy and its placement.
@@ -37,17 +42,6 @@ final class FencingFixture {
                     List.of(),
                     Optional.of(new ClusterName("a")));
 
-    private static final ReplicationPolicy POLICY =
-            new ReplicationPolicy(
-                    "tight",
-                    new ReplicationPolicy.Spec(
-                            "3s",
-                            1,
-                            "region",
-                            new ReplicationPolicy.Fencing("2s"),
-                            new ReplicationPolicy.AutoFailover(true, "1s", Optional.empty()),
-                            Map.of()));
-
     private static final Placement PLACEMENT =
             Placement.read(
                     Document.parse(
@@ -58,25 +52,65 @@ final class FencingFixture {
                               "clusters": [{"cluster": "a", "replicas": 1}]}}
                             """));
 
+    private static final Map<ClusterName, Document> MEMBER_OBJECTS = new ConcurrentHashMap<>();
+
     private FencingFixture() {}
 
+    static ReplicationPolicy policy(int replicas, int leaseSeconds) {
+        return new ReplicationPolicy(
+                "tight",
+                new ReplicationPolicy.Spec(
+                        "3s",
+                        replicas,
+                        "cluster",
+                        new ReplicationPolicy.Fencing(leaseSeconds + "s"),
+                        new ReplicationPolicy.AutoFailover(true, "1s", Optional.empty()),
+                        Map.of()));
+    }
+
+    /**
+     * Returns a member that has been in the given state since {@code sinceMillis} after the start.
+     */
+    static MemberCluster member(
+            ClusterName name, boolean ready, boolean serving, long sinceMillis) {
+        Instant since = START.plusMillis(sinceMillis);
+        List<Condition> conditions =
+                List.of(
+                        Condition.of(MemberCluster.READY, ready, "Probed", "", since),
+                        Condition.of(MemberCluster.SERVING, serving, "Probed", "", since));
+        return MemberCluster.read(
+                MEMBER_OBJECTS
+                        .computeIfAbsent(
+                                name,
+                                _ ->
+                                        MemberClusterFixture.aCluster(name.value())
+                                                .withMemberStorageClass(
+                                                        "std", true, Bytes.ofGibi(9))
+                                                .document())
+                        .edit(root ->
+                                root.withObject("/status")
+                                        .set("conditions", Json.array(conditions))));
+    }
+
     static ApplicationView view(
+            ReplicationPolicy policy,
             ProtectedApplication.Status status,
             Map<ClusterName, MemberCluster> members,
-            GroupView group) {
+            GroupView group,
+            Optional<ClusterName> attestedStopped) {
         return new ApplicationView(
                 new ProtectedApplication(
                         group.name().namespace(),
                         group.name().application(),
                         APPLICATION_SPEC,
                         status),
-                Optional.of(POLICY),
+                Optional.of(policy),
                 Optional.of(PLACEMENT),
                 members.keySet().stream()
                         .map(name -> new PlacementVerdict(name, 0, 1, 0, List.of(), "", ""))
                         .toList(),
                 members,
                 List.of(group),
-                Optional.empty());
+                attestedStopped);
     }
 }

@@ -1,111 +1,226 @@
 package dev.portolan.replication.simulation;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Revision;
 import dev.portolan.model.simulation.VirtualTime;
-import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.LeaseTerms;
+import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.replication.agent.SimulatedAgent;
-import dev.portolan.replication.lease.VolumeLease;
-import dev.portolan.replication.view.ApplicationView.ObservedLease;
+import dev.portolan.replication.simulation.SimulatedAgentFleet.Link;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * A deterministic simulation of the fencing protocol, which lets only one member cluster at a time
  * write a replicated volume. Runs the real reconciler and the agents' real fencing logic on one
  * thread in virtual time; one seed determines every choice.
  *
- * <p>Injected faults: overlapping leaders, lost and delayed messages, partitioned, paused and
- * restarted members, clock drift, and restores of the control cluster from a backup.
+ * <p>A schedule has two to five members and three parts. First come random {@link Fault}s, lost and
+ * delayed messages, and clock drift. Then the group must fail back to its preferred member. Finally
+ * the control cluster loses its quorum, and the primary must keep writing.
  */
-final class FencingSimulation implements SimulatedAgent.Environment {
-    private static final List<String> MEMBER_NAMES = List.of("a", "b", "c");
+public final class FencingSimulation implements SimulatedAgent.Environment {
+    private static final List<ClusterName> NAMES =
+            Stream.of("a", "b", "c", "d", "e").map(ClusterName::new).toList();
+    private static final ClusterName PREFERRED = NAMES.getFirst();
+    private static final int[] LEASE_SECONDS = {2, 2, 3, 6};
+    private static final long FAULTY_MILLIS = 30_000;
+    private static final long MAX_RECOVERY_MILLIS = 90_000;
 
-    /** A restore is assumed to take longer than a lease plus the clock drift. */
-    private static final long MIN_RESTORE_MILLIS = 4_000;
+    /** Longer than any delay of a message. */
+    private static final long QUIET_MILLIS = 5_000;
 
-    private final Random random;
+    private enum Fault {
+        ISOLATION,
+        RANDOM_LINKS_CUT,
+        MACHINE_PAUSED,
+        AGENT_KILLED,
+        AGENT_RESTARTED,
+        API_SERVER_DOWN,
+        LEADER_CHANGE,
+        CONTROL_OUTAGE,
+        POLICY_CHANGE,
+        BACKUP,
+        RESTORE
+    }
+
+    /**
+     * The result of one schedule.
+     *
+     * @param violations the broken invariants; empty if the schedule passed
+     * @param grants the number of times that a primary was appointed
+     */
+    public record Outcome(List<String> violations, int grants, int writes) {}
+
+    private final RandomGenerator random;
 
     /** The virtual clock, in milliseconds. */
     private final VirtualTime time = new VirtualTime();
 
-    private final SimulatedControlState control = new SimulatedControlState();
     private final SimulatedAgentFleet members = new SimulatedAgentFleet(this);
+    private final List<ClusterName> names;
+    private final SimulatedControlState control;
     private final SimulatedLeaders leaders;
     private final WriteHistory history;
-    private final boolean withRestores;
     private boolean faultsEnabled = true;
 
-    /**
-     * @param withRestores whether to also destroy and restore the control cluster at random
-     */
-    FencingSimulation(long seed, boolean withRestores) {
-        this.withRestores = withRestores;
-        random = new Random(seed);
+    private FencingSimulation(long seed) {
+        random = new SplittableRandom(seed);
         history = new WriteHistory(seed);
+        names = NAMES.subList(0, random.nextInt(2, NAMES.size() + 1));
+        control = new SimulatedControlState(randomPolicy());
         leaders = new SimulatedLeaders(this, control, members, history);
-        for (String name : MEMBER_NAMES) {
-            var member = new ClusterName(name);
+        for (ClusterName member : names) {
             SimulatedAgent agent = members.join(member, 0.995 + random.nextDouble() * 0.01);
-            every(40 + random.nextInt(30), agent::write);
-            every(80 + random.nextInt(60), agent::tick);
-            every(SimulatedAgentFleet.PROBE_INTERVAL_MILLIS, () -> members.probe(member));
+            every(150 + random.nextInt(100), agent::tick);
         }
+        every(SimulatedAgentFleet.PROBE_INTERVAL_MILLIS, members::probe);
         leaders.elect(1);
-        every(1, () -> history.recordOpenGates(time.now(), members.writableMembers()), 37);
     }
 
-    /** Runs with faults, then without, so that the group can fail back to the preferred member. */
-    void run(long faultyMillis, long faultFreeMillis) {
-        schedule(400, this::injectFault);
-        time.advance(faultyMillis);
+    /** Runs the schedule of one seed. Different threads may run different schedules. */
+    public static Outcome run(long seed) {
+        var simulation = new FencingSimulation(seed);
+        simulation.runWithFaults();
+        if (simulation.recover()) {
+            simulation.runWithoutControlCluster();
+        }
+        return new Outcome(
+                simulation.history.violations(),
+                simulation.leaders.grantCount(),
+                simulation.history.writeCount());
+    }
+
+    private void runWithFaults() {
+        schedule(400 + random.nextInt(4_000), this::injectFault);
+        time.advance(FAULTY_MILLIS);
         faultsEnabled = false;
         members.heal();
-        time.advance(faultFreeMillis);
+        leaders.setQuorum(true);
     }
 
-    WriteHistory history() {
-        return history;
+    private boolean recover() {
+        time.advance(QUIET_MILLIS);
+        while (!isRecovered()) {
+            if (time.now() > FAULTY_MILLIS + MAX_RECOVERY_MILLIS) {
+                history.addViolation(
+                        time.now(),
+                        "no recovery after the faults ended: "
+                                + control.status().phase()
+                                + ", "
+                                + control.status().reason());
+                return false;
+            }
+            time.advance(500);
+        }
+        return true;
     }
 
-    ProtectedApplication.Status status() {
-        return control.status();
+    private boolean isRecovered() {
+        SimulatedAgent preferred = members.agent(PREFERRED);
+        Optional<LeaseTerms> newest =
+                control.lease()
+                        .filter(observed -> !observed.lease().entries().isEmpty())
+                        .map(observed -> observed.lease().entries().getLast().terms());
+        return control.status().phase().equals("Protected")
+                && control.status().primary().equals(Optional.of(PREFERRED))
+                && preferred.isWritable()
+                && preferred.terms().filter(terms -> !terms.witnesses().isEmpty()).isPresent()
+                && preferred.terms().equals(newest);
     }
 
-    int grantCount() {
-        return leaders.grantCount();
+    /**
+     * Checks that the witnesses alone keep the lease alive, also without the primary's API server.
+     */
+    private void runWithoutControlCluster() {
+        SimulatedAgent primary = members.agent(PREFERRED);
+        leaders.setQuorum(false);
+        primary.setApiServerUp(random.nextBoolean());
+        long endMillis = time.now() + primary.terms().orElseThrow().duration().toMillis() + 2_000;
+        while (time.now() < endMillis) {
+            time.advance(50);
+            if (!primary.isWritable()) {
+                history.addViolation(
+                        time.now(), "the primary stopped during an outage of the control cluster");
+                return;
+            }
+        }
     }
 
     private void injectFault() {
         if (!faultsEnabled) {
             return;
         }
-        var member = new ClusterName(MEMBER_NAMES.get(random.nextInt(MEMBER_NAMES.size())));
+        // Half of the faults hit the primary, where they matter most.
+        ClusterName member =
+                control.grant()
+                        .filter(_ -> random.nextBoolean())
+                        .map(Grant::primary)
+                        .orElse(names.get(random.nextInt(names.size())));
         SimulatedAgent agent = members.agent(member);
-        int durationMillis = 300 + random.nextInt(9_000);
-        switch (random.nextInt(withRestores ? 6 : 4)) {
-            case 4 -> control.backUp();
-            case 5 -> destroyAndRestoreControl();
-            case 0 -> {
-                members.partition(member);
-                schedule(durationMillis, () -> members.reconnect(member));
-            }
-            case 1 -> {
-                agent.pause();
-                schedule(durationMillis, agent::resume);
-            }
-            case 2 -> agent.restart();
-            default -> leaders.elect(1);
+        switch (Fault.values()[random.nextInt(Fault.values().length)]) {
+            case ISOLATION -> cut(members.linksOf(member));
+            case RANDOM_LINKS_CUT ->
+                    cut(
+                            Stream.of(member, SimulatedAgentFleet.CONTROL)
+                                    .flatMap(cluster -> members.linksOf(cluster).stream())
+                                    .filter(_ -> random.nextInt(4) == 0)
+                                    .toList());
+            case MACHINE_PAUSED -> temporarily(() -> agent.pause(false), agent::resume);
+            case AGENT_KILLED ->
+                    temporarily(
+                            () -> agent.pause(true),
+                            () -> {
+                                agent.restart();
+                                agent.resume();
+                            });
+            case AGENT_RESTARTED -> agent.restart();
+            case API_SERVER_DOWN ->
+                    temporarily(
+                            () -> agent.setApiServerUp(false), () -> agent.setApiServerUp(true));
+            case LEADER_CHANGE -> leaders.elect(1);
+            case CONTROL_OUTAGE ->
+                    temporarily(() -> leaders.setQuorum(false), () -> leaders.setQuorum(true));
+            case POLICY_CHANGE -> control.setPolicy(randomPolicy());
+            case BACKUP -> control.backUp();
+            case RESTORE -> destroyAndRestoreControl();
         }
-        schedule(500 + random.nextInt(4_000), this::injectFault);
+        schedule(100 + random.nextInt(3_000), this::injectFault);
     }
 
+    private void cut(List<Link> links) {
+        temporarily(() -> members.cut(links), () -> members.repair(links));
+    }
+
+    private void temporarily(Runnable start, Runnable end) {
+        start.run();
+        schedule(
+                300 + random.nextInt(12_000),
+                () -> {
+                    if (faultsEnabled) {
+                        end.run();
+                    }
+                });
+    }
+
+    private ReplicationPolicy randomPolicy() {
+        return FencingFixture.policy(
+                random.nextInt(1, Math.min(4, names.size())),
+                LEASE_SECONDS[random.nextInt(LEASE_SECONDS.length)]);
+    }
+
+    /**
+     * Restores at any speed, so that requests of the lost control cluster may still be in flight.
+     */
     private void destroyAndRestoreControl() {
         if (control.destroy()) {
             schedule(
-                    MIN_RESTORE_MILLIS + random.nextInt(4_000),
+                    random.nextInt(2_000),
                     () -> {
                         control.restore();
                         leaders.elect(1000);
@@ -114,15 +229,11 @@ final class FencingSimulation implements SimulatedAgent.Environment {
     }
 
     private void every(long periodMillis, Runnable action) {
-        every(periodMillis, action, periodMillis);
-    }
-
-    private void every(long initialDelayMillis, Runnable action, long periodMillis) {
         schedule(
-                initialDelayMillis,
+                periodMillis,
                 () -> {
                     action.run();
-                    every(periodMillis, action, periodMillis);
+                    every(periodMillis, action);
                 });
     }
 
@@ -139,7 +250,7 @@ final class FencingSimulation implements SimulatedAgent.Environment {
     }
 
     @Override
-    public Random random() {
+    public RandomGenerator random() {
         return random;
     }
 
@@ -149,25 +260,18 @@ final class FencingSimulation implements SimulatedAgent.Environment {
     }
 
     @Override
-    public boolean reachesControl(ClusterName member) {
-        return !control.isDestroyed() && members.deliversMessage(member);
+    public void send(ClusterName from, ClusterName to, Consumer<SimulatedAgent> delivery) {
+        if (members.delivers(from, to)) {
+            boolean slow = faultsEnabled && random.nextInt(10) == 0;
+            schedule(
+                    10 + random.nextInt(slow ? 3_000 : 120),
+                    () -> delivery.accept(members.agent(to)));
+        }
     }
 
     @Override
-    public Optional<ObservedLease> lease() {
-        return control.lease();
-    }
-
-    @Override
-    public boolean renew(VolumeLease renewed, Revision expected) {
-        return control.compareAndSetLease(renewed, Optional.of(expected));
-    }
-
-    @Override
-    public Optional<SimulatedAgent> peer(ClusterName from, ClusterName to) {
-        return !members.isPartitioned(from) && members.deliversMessage(to)
-                ? Optional.of(members.agent(to))
-                : Optional.empty();
+    public void checkGates() {
+        history.recordOpenGates(time.now(), members.writableMembers());
     }
 
     @Override
@@ -177,6 +281,6 @@ final class FencingSimulation implements SimulatedAgent.Environment {
 
     @Override
     public void onPromotion(ClusterName member, long epoch, List<Integer> content) {
-        history.recordPromotion(member, epoch, content);
+        history.recordPromotion(time.now(), member, epoch, content);
     }
 }

@@ -1,35 +1,39 @@
 package dev.portolan.replication.simulation;
 
-import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.quantity.Bytes;
 import dev.portolan.replication.agent.SimulatedAgent;
 
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * The member clusters of {@link FencingSimulation}: their agents, the network between them, and
- * their readiness as seen by the control cluster.
+ * The member clusters of {@link FencingSimulation}: their agents, the network between them and the
+ * control cluster, and their conditions as the control cluster sees them.
  */
 final class SimulatedAgentFleet {
-    static final long PROBE_INTERVAL_MILLIS = 250;
+    static final long PROBE_INTERVAL_MILLIS = 500;
+
+    /** The control cluster's name as an end of a link. */
+    static final ClusterName CONTROL = new ClusterName("control");
 
     private static final long NOT_READY_AFTER_MILLIS = 1500;
 
     private final SimulatedAgent.Environment environment;
     private final Map<ClusterName, SimulatedAgent> agents = new LinkedHashMap<>();
-    private final Map<ClusterName, Boolean> ready = new HashMap<>();
-    private final Map<ClusterName, Long> lastTransitionMillis = new HashMap<>();
-    private final Map<ClusterName, Long> silentMillisByMember = new HashMap<>();
-    private final Set<ClusterName> partitioned = new HashSet<>();
+    private final Map<ClusterName, MemberCluster> clusters = new HashMap<>();
+    private final Map<ClusterName, Long> lastResponseMillis = new HashMap<>();
+
+    /** The cut links. A link occurs once for each fault that cuts it. */
+    private final List<Link> cuts = new ArrayList<>();
+
+    /** One direction of the network between two clusters. */
+    record Link(ClusterName from, ClusterName to) {}
 
     SimulatedAgentFleet(SimulatedAgent.Environment environment) {
         this.environment = environment;
@@ -43,8 +47,8 @@ final class SimulatedAgentFleet {
     SimulatedAgent join(ClusterName member, double clockRate) {
         var agent = new SimulatedAgent(member, environment, clockRate);
         agents.put(member, agent);
-        ready.put(member, true);
-        lastTransitionMillis.put(member, -10_000L);
+        clusters.put(member, FencingFixture.member(member, true, true, -10_000));
+        lastResponseMillis.put(member, 0L);
         return agent;
     }
 
@@ -58,67 +62,96 @@ final class SimulatedAgentFleet {
 
     /** Returns the members whose write gate is open. */
     List<ClusterName> writableMembers() {
-        return agents.keySet().stream().filter(member -> agents.get(member).isWritable()).toList();
+        List<ClusterName> writable = new ArrayList<>();
+        agents.forEach((member, agent) -> {
+            if (agent.isWritable()) {
+                writable.add(member);
+            }
+        });
+        return writable;
     }
 
-    void partition(ClusterName member) {
-        partitioned.add(member);
+    /** Returns all links from and to a cluster. */
+    List<Link> linksOf(ClusterName cluster) {
+        return Stream.concat(names().stream(), Stream.of(CONTROL))
+                .filter(other -> !other.equals(cluster))
+                .flatMap(other -> Stream.of(new Link(cluster, other), new Link(other, cluster)))
+                .toList();
     }
 
-    void reconnect(ClusterName member) {
-        partitioned.remove(member);
+    void cut(List<Link> links) {
+        cuts.addAll(links);
     }
 
-    /** Ends all partitions and pauses. */
+    void repair(List<Link> links) {
+        links.forEach(cuts::remove);
+    }
+
+    /** Ends all partitions, pauses and outages of API servers. */
     void heal() {
-        partitioned.clear();
-        agents.values().forEach(SimulatedAgent::resume);
+        cuts.clear();
+        for (SimulatedAgent agent : agents.values()) {
+            agent.setApiServerUp(true);
+            agent.resume();
+        }
     }
 
-    boolean isPartitioned(ClusterName member) {
-        return partitioned.contains(member);
+    /** Decides whether one message is delivered. While faults are enabled, one in ten is lost. */
+    boolean delivers(ClusterName from, ClusterName to) {
+        return isConnected(from, to)
+                && (environment.isFaultFree() || environment.random().nextInt(10) > 0);
     }
 
-    /** Decides whether one message to or from a member is delivered. */
-    boolean deliversMessage(ClusterName member) {
-        return !isPartitioned(member) && !isMessageLost();
+    private boolean isConnected(ClusterName from, ClusterName to) {
+        return cuts.isEmpty() || !cuts.contains(new Link(from, to));
     }
 
-    /** Drops one message in ten while faults are enabled. */
-    boolean isMessageLost() {
-        return !environment.isFaultFree() && environment.random().nextInt(10) == 0;
+    private boolean responds(ClusterName member, ClusterName asker) {
+        return isConnected(asker, member)
+                && isConnected(member, asker)
+                && !agent(member).isPaused();
     }
 
-    void probe(ClusterName member) {
-        boolean responsive = !isPartitioned(member) && !agents.get(member).isPaused();
-        long silentMillis =
-                responsive
-                        ? 0
-                        : silentMillisByMember.getOrDefault(member, 0L) + PROBE_INTERVAL_MILLIS;
-        silentMillisByMember.put(member, silentMillis);
-        boolean nowReady = silentMillis < NOT_READY_AFTER_MILLIS;
-        if (nowReady != isReady(member)) {
-            ready.put(member, nowReady);
-            lastTransitionMillis.put(member, environment.nowMillis());
+    /**
+     * Decides whether one request of the control cluster to a member's API server gets a response.
+     */
+    boolean answersControl(ClusterName member) {
+        return agent(member).isApiServerUp()
+                && isConnected(member, CONTROL)
+                && delivers(CONTROL, member);
+    }
+
+    /**
+     * Updates the conditions. A member that is not ready serves as long as a ready one reaches it.
+     */
+    void probe() {
+        long now = environment.nowMillis();
+        for (ClusterName member : names()) {
+            if (responds(member, CONTROL) && agent(member).isApiServerUp()) {
+                lastResponseMillis.put(member, now);
+            }
+            MemberCluster before = clusters.get(member);
+            boolean ready = now - lastResponseMillis.get(member) < NOT_READY_AFTER_MILLIS;
+            boolean serving =
+                    ready
+                            || (before.isServing()
+                                    && names().stream()
+                                            .anyMatch(peer ->
+                                                    !peer.equals(member)
+                                                            && isReady(peer)
+                                                            && responds(member, peer)));
+            if (ready != before.isReady() || serving != before.isServing()) {
+                clusters.put(member, FencingFixture.member(member, ready, serving, now));
+            }
         }
     }
 
     boolean isReady(ClusterName member) {
-        return ready.get(member);
+        return clusters.get(member).isReady();
     }
 
     /** Returns the MemberCluster objects as the control cluster would store them. */
     Map<ClusterName, MemberCluster> clusters() {
-        Map<ClusterName, MemberCluster> clusters = new HashMap<>();
-        for (ClusterName name : agents.keySet()) {
-            Instant since = FencingFixture.START.plusMillis(lastTransitionMillis.get(name));
-            var member =
-                    aCluster(name.value()).withMemberStorageClass("std", true, Bytes.ofGibi(9));
-            clusters.put(
-                    name,
-                    (isReady(name) ? member.readySince(since) : member.notReadySince(since))
-                            .build());
-        }
         return clusters;
     }
 }

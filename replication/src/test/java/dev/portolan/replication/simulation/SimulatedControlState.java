@@ -5,6 +5,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.EpochStore.Outcome;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.replication.fake.FakeEpochs;
 import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.recovery.ReplicationEffect;
@@ -25,6 +26,7 @@ final class SimulatedControlState {
     private ProtectedApplication.Status status = ProtectedApplication.Status.EMPTY;
     private Optional<VolumeLease> lease = Optional.empty();
     private long leaseRevision;
+    private ReplicationPolicy policy;
 
     /**
      * Incremented when the control cluster is destroyed, which cancels its leaders' pending
@@ -34,6 +36,18 @@ final class SimulatedControlState {
 
     private boolean isDestroyed;
     private Backup backup = new Backup(Optional.empty(), status);
+
+    SimulatedControlState(ReplicationPolicy policy) {
+        this.policy = policy;
+    }
+
+    ReplicationPolicy policy() {
+        return policy;
+    }
+
+    void setPolicy(ReplicationPolicy next) {
+        policy = next;
+    }
 
     Optional<Grant> grant() {
         return epochs.current(FencingFixture.GROUP);

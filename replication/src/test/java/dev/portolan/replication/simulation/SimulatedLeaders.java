@@ -10,14 +10,15 @@ import dev.portolan.replication.agent.SimulatedAgent;
 import dev.portolan.replication.controller.ReplicationReconciler;
 import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.recovery.ReplicationEffect;
-import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.view.ApplicationView.ObservedLease;
 
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -40,10 +41,11 @@ final class SimulatedLeaders {
                             Duration.ofSeconds(1),
                             Duration.ofSeconds(4),
                             Duration.ofSeconds(1),
-                            Duration.ofSeconds(20)));
+                            Duration.ofSeconds(3)));
     private final Map<ClusterName, Long> termSeen = new HashMap<>();
     private long term;
     private int grantCount;
+    private boolean hasQuorum = true;
 
     SimulatedLeaders(
             SimulatedAgent.Environment environment,
@@ -59,6 +61,10 @@ final class SimulatedLeaders {
     /** Returns the number of grants committed. Each appoints a member as the volume's writer. */
     int grantCount() {
         return grantCount;
+    }
+
+    void setQuorum(boolean available) {
+        hasQuorum = available;
     }
 
     /**
@@ -80,10 +86,52 @@ final class SimulatedLeaders {
         if (leaderTerm < term && environment.random().nextInt(4) == 0) {
             return; // The leader notices that it was deposed.
         }
+        Optional<ObservedLease> lease = control.lease();
+        Map<ClusterName, VolumeGroup> volumeGroups = new HashMap<>();
+        Set<ClusterName> reachable = new HashSet<>();
+        // After a restore from backup, even members that are not ready may know of a newer writer.
+        boolean queriesAll =
+                lease.isEmpty() && control.grant().filter(Grant::isRestored).isPresent();
+        for (ClusterName member : members.names()) {
+            if ((queriesAll || members.isReady(member)) && members.answersControl(member)) {
+                reachable.add(member);
+                members.agent(member)
+                        .volumeGroup()
+                        .ifPresent(object -> volumeGroups.put(member, object));
+            }
+        }
+        // As in ApplicationViewReader, the grant is read last. That read fails without a quorum.
+        scheduleInControlCluster(
+                environment.random().nextInt(100),
+                () -> {
+                    if (hasQuorum) {
+                        reconcile(
+                                leaderTerm,
+                                state,
+                                new GroupView(
+                                        FencingFixture.GROUP,
+                                        FencingFixture.CLAIMS,
+                                        control.grant(),
+                                        lease,
+                                        reachable,
+                                        volumeGroups));
+                    } else {
+                        scheduleInControlCluster(
+                                RECONCILE_INTERVAL_MILLIS, () -> lead(leaderTerm, state));
+                    }
+                });
+    }
+
+    private void reconcile(long leaderTerm, ReplicationReconciler.State state, GroupView group) {
         ReplicationReconciler.Result result =
                 reconciler.reconcile(
                         state,
-                        view(),
+                        FencingFixture.view(
+                                control.policy(),
+                                control.status(),
+                                members.clusters(),
+                                group,
+                                Optional.empty()),
                         new ReconcileTime(
                                 FencingFixture.START.plusMillis(environment.nowMillis()),
                                 Duration.ofMillis(environment.nowMillis())),
@@ -93,38 +141,6 @@ final class SimulatedLeaders {
         scheduleInControlCluster(
                 RECONCILE_INTERVAL_MILLIS + delayMillis + environment.random().nextInt(100),
                 () -> lead(leaderTerm, result.state()));
-    }
-
-    private ApplicationView view() {
-        Map<ClusterName, VolumeGroup> volumeGroups = new HashMap<>();
-        Set<ClusterName> reachable = new HashSet<>();
-        for (ClusterName member : members.names()) {
-            boolean queried = members.isReady(member) || queriesAllMembers();
-            if (queried && members.deliversMessage(member)) {
-                reachable.add(member);
-                members.agent(member)
-                        .volumeGroup()
-                        .ifPresent(object -> volumeGroups.put(member, object));
-            }
-        }
-        return FencingFixture.view(
-                control.status(),
-                members.clusters(),
-                new GroupView(
-                        FencingFixture.GROUP,
-                        FencingFixture.CLAIMS,
-                        control.grant(),
-                        control.lease(),
-                        reachable,
-                        volumeGroups));
-    }
-
-    /**
-     * Returns true after a restore from backup, when even members that are not ready are queried,
-     * because any of them may know of a newer writer.
-     */
-    private boolean queriesAllMembers() {
-        return control.lease().isEmpty() && control.grant().filter(Grant::isRestored).isPresent();
     }
 
     /** Schedules an action that is dropped if the control cluster is destroyed first. */
@@ -150,21 +166,21 @@ final class SimulatedLeaders {
             case ReplicationEffect.RaiseEpoch raise ->
                     scheduleInControlCluster(
                             delayMillis, () -> raise(raise, leaderTerm, continuation));
-            case ReplicationEffect.SealLease seal ->
+            case ReplicationEffect.UpdateLease update ->
                     scheduleInControlCluster(
                             delayMillis,
                             () -> {
-                                if (control.compareAndSetLease(seal.lease(), seal.expected())) {
+                                if (control.compareAndSetLease(update.lease(), update.expected())) {
                                     continuation.run();
                                 }
                             });
             case ReplicationEffect.ApplySpec apply -> {
                 // A request that timed out may still be delivered later.
                 long extraDelayMillis =
-                        environment.random().nextInt(12) == 0
+                        !environment.isFaultFree() && environment.random().nextInt(12) == 0
                                 ? environment.random().nextInt(4_000)
                                 : 0;
-                if (!members.isMessageLost()) {
+                if (members.delivers(SimulatedAgentFleet.CONTROL, apply.member())) {
                     environment.schedule(
                             delayMillis + extraDelayMillis, () -> deliver(apply, leaderTerm));
                 }
@@ -190,7 +206,8 @@ final class SimulatedLeaders {
 
     private void deliver(ReplicationEffect.ApplySpec apply, long leaderTerm) {
         ClusterName member = apply.member();
-        if (!members.isPartitioned(member) && leaderTerm >= termSeen.getOrDefault(member, 0L)) {
+        if (members.agent(member).isApiServerUp()
+                && leaderTerm >= termSeen.getOrDefault(member, 0L)) {
             termSeen.put(member, leaderTerm);
             members.agent(member).applySpec(apply.spec());
         }

@@ -60,16 +60,17 @@ final class WriteHistory {
         }
     }
 
-    void recordPromotion(ClusterName member, long epoch, List<Integer> content) {
+    void recordPromotion(long nowMillis, ClusterName member, long epoch, List<Integer> content) {
         List<Integer> before = contentByEpoch.getOrDefault(previousEpoch(epoch), List.of());
         if (content.size() > before.size() || !before.subList(0, content.size()).equals(content)) {
             addViolation(
-                    epoch,
+                    nowMillis,
                     member + " was promoted with content that is not a prefix of the history");
         }
         Grant grant = grants.get(epoch);
         if (grant.reason().startsWith("failback:") && content.size() != before.size()) {
-            addViolation(epoch, "a failback lost " + (before.size() - content.size()) + " writes");
+            addViolation(
+                    nowMillis, "a failback lost " + (before.size() - content.size()) + " writes");
         }
         contentByEpoch.put(epoch, new ArrayList<>(content));
     }
@@ -82,8 +83,11 @@ final class WriteHistory {
                 .orElse(0L);
     }
 
-    private void addViolation(long nowMillis, String description) {
-        violations.add("seed " + seed + " at " + nowMillis + " ms: " + description);
+    void addViolation(long nowMillis, String description) {
+        // Later violations usually follow from the first.
+        if (violations.isEmpty()) {
+            violations.add("seed " + seed + " at " + nowMillis + " ms: " + description);
+        }
     }
 
     List<String> violations() {

@@ -56,7 +56,6 @@ spec:
                       address: {type: string, description: The agent's address.}
                       port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The agent's port.}
                 intervalSeconds: {type: integer, format: int64, minimum: 0, description: The interval between snapshots.}
-                leaseSeconds: {type: integer, format: int64, minimum: 0, description: The time for which a primary may write after each lease renewal.}
                 renewed: {type: integer, format: int64, minimum: 0, description: The control cluster's vote. It repeats the latest status.lease.request that it granted.}
                 lease:
                   type: object

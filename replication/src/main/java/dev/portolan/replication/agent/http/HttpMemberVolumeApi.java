@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.MemberVolumeApi;
@@ -42,6 +43,22 @@ public final class HttpMemberVolumeApi implements MemberVolumeApi, AutoCloseable
             }
         }
         return groups;
+    }
+
+    @Override
+    public Optional<VolumeGroup> find(GroupName group) {
+        String path =
+                API_PREFIX
+                        + "/namespaces/"
+                        + group.namespace()
+                        + "/volumegroups/"
+                        + VolumeGroup.objectName(group);
+        JsonHttpClient.Response response = http.get(path);
+        if (response.statusCode() == 404) {
+            return Optional.empty();
+        }
+        requireSuccess("read " + path, response);
+        return Optional.of(VolumeGroup.read(response.body()));
     }
 
     @Override

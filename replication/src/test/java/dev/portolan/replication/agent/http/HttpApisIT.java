@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
@@ -14,8 +13,6 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.agent.LeaseApi;
-import dev.portolan.replication.lease.VolumeLease;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +25,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,11 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 @Timeout(30)
 class HttpApisIT {
     private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
-    private static final String LEASE_PATH =
-            "/apis/coordination.k8s.io/v1/namespaces/portolan-system/leases/volume-shop-orders-data";
     private static final String API_PREFIX = "/apis/portolan.dev/v1alpha1";
-    private static final VolumeLease CURRENT_LEASE =
-            new VolumeLease(GROUP, new Epoch(3), new ClusterName("fra"), Duration.ofSeconds(4));
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
     private final Map<String, Document> objects = new ConcurrentHashMap<>();
@@ -63,28 +55,6 @@ class HttpApisIT {
     }
 
     @Test
-    void renewalSucceedsAtCurrentVersionAndConflictsAfterAnOverwrite() {
-        put(LEASE_PATH, CURRENT_LEASE.toDocument(NOW).edit(root -> root.put("keeps", "this")));
-        try (var leases = new HttpLeaseApi(endpoint(), InstantSource.fixed(NOW.plusSeconds(9)))) {
-            LeaseApi.VersionedLease current = leases.find(GROUP).orElseThrow();
-            assertThat(current.lease()).isEqualTo(CURRENT_LEASE);
-            LeaseApi.VersionedLease renewed = leases.renew(current, CURRENT_LEASE).orElseThrow();
-            assertThat(objects.get(LEASE_PATH).text("spec", "renewTime"))
-                    .isEqualTo("2026-01-01T00:00:09.000000Z");
-            assertThat(objects.get(LEASE_PATH).text("keeps")).isEqualTo("this");
-            put(LEASE_PATH, objects.get(LEASE_PATH));
-            assertThat(leases.renew(renewed, CURRENT_LEASE)).isEmpty();
-        }
-    }
-
-    @Test
-    void findReturnsEmptyForMissingLease() {
-        try (var leases = new HttpLeaseApi(endpoint(), InstantSource.fixed(NOW))) {
-            assertThat(leases.find(GROUP)).isEmpty();
-        }
-    }
-
-    @Test
     void listsVolumeGroupsAndReplacesOnlyTheStatus() {
         String path = API_PREFIX + "/namespaces/shop/volumegroups/orders-data";
         put(
@@ -93,7 +63,7 @@ class HttpApisIT {
                         """
                         {"metadata": {"namespace": "shop", "name": "orders-data"},
                          "spec": {"group": "shop/orders/data", "role": "Primary", "epoch": 3,
-                          "term": 1, "intervalSeconds": 1, "leaseSeconds": 4, "renewed": 0},
+                          "term": 1, "intervalSeconds": 1, "renewed": 0},
                          "status": {"message": "old"}}
                         """));
         try (var member = new HttpMemberVolumeApi(endpoint())) {

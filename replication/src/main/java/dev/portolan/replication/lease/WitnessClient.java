@@ -1,0 +1,74 @@
+package dev.portolan.replication.lease;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.replication.mover.PeerTls;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.Socket;
+
+/**
+ * Asks one witness for votes. The connection stays open, so that a renewal costs one round trip and
+ * no TLS handshake. After a failure, the next request connects again. Not thread-safe.
+ */
+public final class WitnessClient implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(WitnessClient.class);
+
+    private final ClusterName witness;
+    private final Dialer dialer;
+    private final PeerTls tls;
+    private @Nullable Socket plain;
+    private @Nullable WitnessProtocol protocol;
+
+    /** Opens a TCP connection to the witness, with a read timeout. */
+    public interface Dialer {
+        Socket dial() throws IOException;
+    }
+
+    public WitnessClient(ClusterName witness, Dialer dialer, PeerTls tls) {
+        this.witness = witness;
+        this.dialer = dialer;
+        this.tls = tls;
+    }
+
+    /** Returns the vote. A witness that does not answer in time counts as refusing. */
+    public WitnessVote ask(GroupName group, Epoch epoch) {
+        try {
+            WitnessProtocol connection = protocol;
+            if (connection == null) {
+                Socket socket = dialer.dial();
+                plain = socket;
+                connection = new WitnessProtocol(tls.connect(socket, witness));
+                protocol = connection;
+            }
+            connection.write(new WitnessProtocol.Request(group, epoch));
+            return connection.readVote();
+        } catch (IOException e) {
+            // On the same connection, a late vote would pass for the answer to the next request.
+            close();
+            return new WitnessVote.Refused("it does not answer: " + e);
+        }
+    }
+
+    @Override
+    public void close() {
+        Socket socket = plain;
+        plain = null;
+        protocol = null;
+        if (socket != null) {
+            try {
+                socket.close();
+            } catch (IOException e) {
+                LOG.debug(
+                        "event=witness-close-failed witness={} reason=\"{}\"",
+                        witness,
+                        e.getMessage());
+            }
+        }
+    }
+}

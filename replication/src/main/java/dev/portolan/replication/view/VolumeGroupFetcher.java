@@ -1,0 +1,170 @@
+package dev.portolan.replication.view;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Reads a volume group's VolumeGroup objects from the members, in parallel.
+ *
+ * <p>A primary may depend on the control cluster's vote for its lease, above all when a replica has
+ * just died. While it asks for votes, the other members therefore get only a tenth of the timeout.
+ * A slower request continues in the background, and the member's previous response stands in for it
+ * until the request ends or times out. Thread-safe for different groups.
+ */
+final class VolumeGroupFetcher {
+    private static final Logger LOG = LoggerFactory.getLogger(VolumeGroupFetcher.class);
+
+    private final MemberPort members;
+    private final ExecutorService executor;
+    private final long timeoutNanos;
+    private final Map<GroupName, Round> previousRounds = new ConcurrentHashMap<>();
+    private volatile long lastEvictionNanos = System.nanoTime();
+
+    /**
+     * The members' responses.
+     *
+     * @param reachable the members that responded, with or without an object
+     */
+    record Responses(Set<ClusterName> reachable, Map<ClusterName, VolumeGroup> volumeGroups) {}
+
+    private record Request(Future<Optional<VolumeGroup>> response, long startNanos) {}
+
+    private record Round(
+            Responses responses, Map<ClusterName, Request> unfinished, long endNanos) {}
+
+    VolumeGroupFetcher(MemberPort members, ExecutorService executor, Duration timeout) {
+        this.members = members;
+        this.executor = executor;
+        timeoutNanos = timeout.toNanos();
+    }
+
+    Responses fetch(GroupName group, List<ClusterName> queried, Optional<ClusterName> primary)
+            throws InterruptedException {
+        long startNanos = System.nanoTime();
+        evictOldRounds(startNanos);
+        Optional<Round> previous = Optional.ofNullable(previousRounds.remove(group));
+        Map<ClusterName, Request> requests = new HashMap<>();
+        previous.ifPresent(round -> requests.putAll(round.unfinished()));
+        requests.forEach((member, request) -> {
+            if (!queried.contains(member)) {
+                request.response().cancel(true);
+            }
+        });
+        for (ClusterName member : queried) {
+            requests.computeIfAbsent(
+                    member,
+                    _ ->
+                            new Request(
+                                    executor.submit(() ->
+                                            members.get(
+                                                            member,
+                                                            ApplicationViewReader.volumeGroupKey(
+                                                                    group))
+                                                    .map(VolumeGroup::read)),
+                                    startNanos));
+        }
+        var responses = new Responses(new HashSet<>(), new HashMap<>());
+        Map<ClusterName, Request> unfinished = new HashMap<>();
+        boolean voteRequested = false;
+        for (ClusterName member :
+                queried.stream()
+                        .sorted(Comparator.comparing(name -> !primary.equals(Optional.of(name))))
+                        .toList()) {
+            Request request = Objects.requireNonNull(requests.get(member));
+            long deadline = request.startNanos() + timeoutNanos;
+            long patience =
+                    Math.min(
+                            deadline - startNanos,
+                            voteRequested ? timeoutNanos / 10 : timeoutNanos);
+            if (await(group, member, request, startNanos + patience, responses)) {
+                VolumeGroup object = responses.volumeGroups().get(member);
+                voteRequested |=
+                        primary.equals(Optional.of(member))
+                                && object != null
+                                && object.status().lease().request() != 0;
+            } else if (deadline - System.nanoTime() > 0) {
+                unfinished.put(member, request);
+                previous.ifPresent(round -> copy(member, round.responses(), responses));
+            } else {
+                request.response().cancel(true);
+                LOG.debug("event=member-slow member={} group={}", member, group);
+            }
+        }
+        if (voteRequested) {
+            previousRounds.put(group, new Round(responses, unfinished, System.nanoTime()));
+        }
+        return responses;
+    }
+
+    /**
+     * Adds a member's response, and returns false if the request is still running at the deadline.
+     */
+    private static boolean await(
+            GroupName group,
+            ClusterName member,
+            Request request,
+            long deadlineNanos,
+            Responses responses)
+            throws InterruptedException {
+        try {
+            request.response()
+                    .get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                    .ifPresent(object -> responses.volumeGroups().put(member, object));
+            responses.reachable().add(member);
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof DocumentException invalid) {
+                LOG.warn(
+                        "event=volume-group-invalid member={} group={} reason=\"{}\"",
+                        member,
+                        group,
+                        invalid.getMessage());
+            } else if (!(e.getCause() instanceof MemberException)) {
+                LOG.warn("event=volume-group-read-failed member={} group={}", member, group, e);
+            }
+        }
+        return true;
+    }
+
+    private static void copy(ClusterName member, Responses from, Responses to) {
+        if (from.reachable().contains(member)) {
+            to.reachable().add(member);
+        }
+        VolumeGroup object = from.volumeGroups().get(member);
+        if (object != null) {
+            to.volumeGroups().put(member, object);
+        }
+    }
+
+    /** Forgets deleted groups, and responses from before a loss of leadership. */
+    private void evictOldRounds(long nowNanos) {
+        if (nowNanos - lastEvictionNanos > timeoutNanos) {
+            lastEvictionNanos = nowNanos;
+            previousRounds.values().removeIf(round -> nowNanos - round.endNanos() > timeoutNanos);
+        }
+    }
+}
