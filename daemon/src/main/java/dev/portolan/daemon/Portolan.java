@@ -21,6 +21,7 @@ import dev.portolan.daemon.command.PlaceCommand;
 import dev.portolan.daemon.command.RebalanceCommand;
 import dev.portolan.daemon.command.StatusCommand;
 import dev.portolan.daemon.command.UnjoinCommand;
+import dev.portolan.daemon.command.VolumeAgentCommand;
 import dev.portolan.daemon.command.WhatIfCommand;
 import dev.portolan.dns.socket.UdpSocket;
 import dev.portolan.model.cluster.ClusterName;
@@ -61,6 +62,7 @@ public final class Portolan {
                     StatusCommand.class,
                     DoctorCommand.class,
                     AgentCommand.class,
+                    VolumeAgentCommand.class,
                     ConfigCommand.class,
                     DnsCommand.class,
                     ExplainCommand.class,

@@ -7,7 +7,10 @@ import dev.portolan.model.resource.Document;
 
 import java.util.List;
 
-/** The CustomResourceDefinitions that a member cluster needs for the MCS API (KEP-1645). */
+/**
+ * The CustomResourceDefinitions that a member cluster needs for the MCS API (KEP-1645) and for
+ * volume replication.
+ */
 public final class MemberCrds {
     private MemberCrds() {}
 
@@ -17,6 +20,11 @@ public final class MemberCrds {
      */
     public static List<Document> definitions() {
         return List.of(definition("serviceexports"), definition("serviceimports"));
+    }
+
+    /** Returns the definition of VolumeGroup, which a member needs for volume replication. */
+    public static Document volumeGroups() {
+        return definition("volumegroups");
     }
 
     private static Document definition(String plural) {

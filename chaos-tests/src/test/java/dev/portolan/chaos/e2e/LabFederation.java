@@ -132,18 +132,6 @@ final class LabFederation implements AutoCloseable {
         return runLabScript(command);
     }
 
-    /** Installs the volume agents in all members, unless they have them. */
-    void enableVolumes() {
-        inEachMember(name -> {
-            if (member(name)
-                    .in("portolan-system")
-                    .run("get", "daemonsets", "-o", "name")
-                    .isEmpty()) {
-                join(name, "--volumes").success();
-            }
-        });
-    }
-
     /** Runs an action for all members at once, and waits for it. */
     static void inEachMember(Consumer<String> action) {
         MEMBERS.stream()

@@ -69,7 +69,7 @@ public final class MemberAgentProgram implements MemberProgram {
         }
     }
 
-    private static MemberCredentials credentials(SimulatedCluster member) {
+    static MemberCredentials credentials(SimulatedCluster member) {
         return new MemberCredentials(
                 Optional.of(member.caCertificate()),
                 Optional.of(member.adminToken()),

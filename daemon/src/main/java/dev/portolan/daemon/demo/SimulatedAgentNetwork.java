@@ -38,17 +38,7 @@ final class SimulatedAgentNetwork implements AgentNetwork {
 
     @Override
     public Socket connect(InetSocketAddress remote, Duration timeout) throws IOException {
-        Socket socket = new Socket();
-        try {
-            socket.bind(new InetSocketAddress(address, 0));
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout((int) timeout.toMillis());
-            socket.connect(remote, (int) timeout.toMillis());
-            return socket;
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
+        return AgentNetwork.connect(new InetSocketAddress(address, 0), remote, timeout);
     }
 
     @Override

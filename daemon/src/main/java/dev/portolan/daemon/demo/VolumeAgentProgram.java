@@ -1,18 +1,18 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.model.net.Pem;
+import dev.portolan.daemon.volumes.KubernetesVolumeApi;
+import dev.portolan.members.connect.MemberClientFactory;
+import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.replication.agent.AgentClock;
 import dev.portolan.replication.agent.AgentNetwork;
+import dev.portolan.replication.agent.AgentNode;
 import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
-import dev.portolan.replication.agent.http.ApiEndpoint;
-import dev.portolan.replication.agent.http.HttpMemberVolumeApi;
 import dev.portolan.simulator.MemberProgram;
 import dev.portolan.simulator.SimulatedCluster;
 
 import java.net.InetAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,11 @@ final class VolumeAgentProgram implements MemberProgram {
     private Optional<AgentNetwork> network = Optional.empty(); // guarded by this
     private Optional<RunningAgent> running = Optional.empty(); // guarded by this
 
-    private record RunningAgent(VolumeAgent agent, HttpMemberVolumeApi memberApi) {}
+    private record RunningAgent(
+            VolumeAgent agent,
+            KubernetesVolumeApi memberApi,
+            MemberConnection connection,
+            MemberClientFactory clients) {}
 
     /**
      * Creates the program.
@@ -49,13 +53,13 @@ final class VolumeAgentProgram implements MemberProgram {
     @Override
     public synchronized void start(SimulatedCluster member) {
         InetAddress address = MemberAgentProgram.address(member);
-        HttpMemberVolumeApi api =
-                new HttpMemberVolumeApi(
-                        endpoint(
-                                URI.create(member.apiUrl()),
-                                member.caCertificate(),
-                                member.adminToken(),
-                                address));
+        var clients = new MemberClientFactory(TIMEOUT);
+        var connection =
+                new MemberConnection(
+                        member.name(),
+                        clients.open(member.apiUrl(), MemberAgentProgram.credentials(member)),
+                        TIMEOUT);
+        var api = new KubernetesVolumeApi(connection, Optional.empty());
         AgentNetwork agentNetwork =
                 network.orElseGet(() -> new SimulatedAgentNetwork(member, address));
         network = Optional.of(agentNetwork);
@@ -67,13 +71,14 @@ final class VolumeAgentProgram implements MemberProgram {
                                 (namespace, claim) ->
                                         Optional.of(member.claimDirectory(namespace, claim))
                                                 .filter(Files::isDirectory),
+                                AgentNode.WHOLE_MEMBER,
                                 agentNetwork,
                                 new AgentClock(System::nanoTime, clock),
                                 member::awaitRunning),
                         dataDirectory,
                         options);
         member.setWriteGate(agent.gate());
-        running = Optional.of(new RunningAgent(agent, api));
+        running = Optional.of(new RunningAgent(agent, api, connection, clients));
     }
 
     @Override
@@ -81,17 +86,9 @@ final class VolumeAgentProgram implements MemberProgram {
         running.ifPresent(current -> {
             current.agent().close();
             current.memberApi().close();
+            current.connection().close();
+            current.clients().close();
         });
         running = Optional.empty();
-    }
-
-    private static ApiEndpoint endpoint(
-            URI server, String caCertificate, String token, InetAddress source) {
-        return new ApiEndpoint(
-                server,
-                Optional.of(Pem.sslContextTrusting("the authority", caCertificate)),
-                Optional.of(token),
-                Optional.of(source),
-                TIMEOUT);
     }
 }

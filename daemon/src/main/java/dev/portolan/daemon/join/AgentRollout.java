@@ -29,27 +29,52 @@ final class AgentRollout {
         if (isComplete(deployment.get())) {
             return Optional.empty();
         }
+        return Optional.of(explain(cluster, deployment.get(), "the agent"));
+    }
+
+    /**
+     * Like {@link #findBlocker}, for the volume agent's DaemonSet. Empty if the member has none.
+     */
+    static Optional<String> findVolumeAgentBlocker(ClusterClient cluster) {
+        return cluster.get(MemberManifests.VOLUME_AGENT)
+                .filter(daemonSet -> {
+                    JsonNode status = daemonSet.at("status");
+                    int nodes = status.path("desiredNumberScheduled").asInt();
+                    return !isObserved(daemonSet)
+                            || status.path("updatedNumberScheduled").asInt() < nodes
+                            || status.path("numberAvailable").asInt() < nodes;
+                })
+                .map(daemonSet -> explain(cluster, daemonSet, "the volume agent"));
+    }
+
+    private static String explain(ClusterClient cluster, Document workload, String subject) {
         List<Document> pods =
                 cluster.connection()
                         .list(
                                 ResourceType.PODS,
                                 Namespace.SYSTEM,
-                                deployment.get().textMap("spec", "selector", "matchLabels"));
+                                workload.textMap("spec", "selector", "matchLabels"));
         return Stream.concat(
-                        conditionMessages(deployment.get(), "ReplicaFailure", "True"),
+                        conditionMessages(workload, "ReplicaFailure", "True"),
                         pods.stream().flatMap(AgentRollout::problems))
-                .map(problem -> "the agent cannot start: " + problem)
+                .map(problem -> subject + " cannot start: " + problem)
                 .findFirst()
-                .or(() ->
-                        Optional.of(
-                                "the agent is not ready yet (its log: kubectl -n portolan-system"
-                                        + " logs -l app.kubernetes.io/name=portolan-agent)"));
+                .orElse(
+                        subject
+                                + " is not ready yet (its log: kubectl -n portolan-system logs -l"
+                                + " app.kubernetes.io/name="
+                                + workload.name()
+                                + ")");
+    }
+
+    private static boolean isObserved(Document workload) {
+        return workload.at("status", "observedGeneration").asLong()
+                >= workload.at("metadata", "generation").asLong();
     }
 
     private static boolean isComplete(Document deployment) {
         JsonNode status = deployment.at("status");
-        return status.path("observedGeneration").asLong()
-                        >= deployment.at("metadata", "generation").asLong()
+        return isObserved(deployment)
                 && status.path("updatedReplicas").asInt() == status.path("replicas").asInt()
                 && status.path("availableReplicas").asInt() > 0;
     }

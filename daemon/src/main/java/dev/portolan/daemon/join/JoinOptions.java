@@ -102,6 +102,14 @@ public final class JoinOptions {
     Map<String, String> labels = new LinkedHashMap<>();
 
     @Option(
+            names = "--volumes",
+            description =
+                    "Installs the volume agent, a privileged DaemonSet that replicates and fences"
+                            + " the volumes of ProtectedApplications. Later joins keep it;"
+                            + " --volumes=false removes it.")
+    Optional<Boolean> volumes = Optional.empty();
+
+    @Option(
             names = "--adopt",
             description =
                     "Takes over the cluster and its objects from a federation whose control cluster"

@@ -138,10 +138,7 @@ final class JoinPlanner {
                                 .map(MemberInstallation::chosenResolvers)
                                 .orElse(List.of())
                         : options.resolvers.stream().map(JoinAddresses::resolver).toList();
-        String image =
-                options.image
-                        .or(() -> observed.installed().map(MemberInstallation::image))
-                        .orElse(JoinOptions.DEFAULT_IMAGE);
+
         if (mode() == ConnectionMode.Pull && control.skipsVerification()) {
             throw new ClientException(
                     "an agent in pull mode must verify the control cluster; replace"
@@ -152,7 +149,7 @@ final class JoinPlanner {
                 name,
                 observed.federation(),
                 mode(),
-                image,
+                image(),
                 nodes,
                 control.authority()
                         .or(() -> previousInstallation().map(MemberInstallation::controlAuthority))
@@ -161,6 +158,27 @@ final class JoinPlanner {
                 options.skipDns
                         .or(() -> observed.installed().map(MemberInstallation::skipDns))
                         .orElse(false));
+    }
+
+    /** Returns true if the member gets a volume agent, or has one from an earlier join. */
+    boolean replicatesVolumes() {
+        return options.volumes.orElse(gateImage().isPresent());
+    }
+
+    /** Returns true if the user asked to remove the volume agent. */
+    boolean removesVolumeAgent() {
+        return options.volumes.equals(Optional.of(false));
+    }
+
+    private Optional<String> gateImage() {
+        return existing.map(member -> member.spec().volumeGateImage())
+                .filter(image -> !image.isEmpty());
+    }
+
+    private String image() {
+        return options.image
+                .or(() -> observed.installed().map(MemberInstallation::image))
+                .orElse(JoinOptions.DEFAULT_IMAGE);
     }
 
     /** Returns the MemberCluster as a merge patch: fields that it omits stay as they are. */
@@ -191,6 +209,13 @@ final class JoinPlanner {
                             .ifPresent(region -> spec.put("region", region));
                     observed.nodes().zones().forEach(zone -> spec.withArray("/zones").add(zone));
                     networks().forEach(network -> spec.withArray("/networks").add(network));
+                    if (replicatesVolumes()) {
+                        // An upgrade keeps the gate's image, because a new one restarts the
+                        // protected workloads.
+                        spec.put("volumeGateImage", gateImage().orElseGet(this::image));
+                    } else if (gateImage().isPresent()) {
+                        spec.putNull("volumeGateImage");
+                    }
                     options.podNetwork.ifPresent(network -> spec.put("podNetwork", network));
                     options.gateway.ifPresent(gateway ->
                             spec.set("gateway", Json.tree(JoinAddresses.gateway(gateway))));

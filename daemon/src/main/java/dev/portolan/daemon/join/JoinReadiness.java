@@ -17,14 +17,17 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(45);
 
     /**
-     * Waits until the member and its agent are Ready.
+     * Waits until the member and its agents are Ready.
      *
      * @throws ClientException on timeout
      */
-    void awaitAgent(Duration timeout) throws InterruptedException {
+    void awaitAgents(Duration timeout) throws InterruptedException {
         Optional<String> blocker =
                 BlockerPoller.awaitCleared(
-                        () -> AgentRollout.findBlocker(cluster).or(this::notReadyReason),
+                        () ->
+                                AgentRollout.findBlocker(cluster)
+                                        .or(() -> AgentRollout.findVolumeAgentBlocker(cluster))
+                                        .or(this::notReadyReason),
                         timeout,
                         progress);
         if (blocker.isPresent()) {

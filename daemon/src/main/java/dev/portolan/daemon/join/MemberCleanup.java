@@ -50,6 +50,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
     void revokeAccess() {
         Stream.of(
                         MemberManifests.access(),
+                        MemberManifests.volumeAgent().reversed(),
                         MemberManifests.agent().reversed(),
                         MemberManifests.pullOnly())
                 .flatMap(List::stream)
@@ -99,6 +100,7 @@ record MemberCleanup(ClusterClient cluster, String federationUid, Consumer<Strin
                         AgentObjects.HEARTBEAT,
                         AgentObjects.REPORT,
                         JoinToken.SECRET,
+                        VolumeCertificates.MEMBER_SECRET,
                         MemberInstallation.KEY)
                 .forEach(cluster::delete);
         List<ResourceKey> unused =

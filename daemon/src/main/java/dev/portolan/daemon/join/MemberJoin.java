@@ -116,6 +116,16 @@ public final class MemberJoin {
                                         .orElse("unknown (set it with --region)"),
                                 abbreviate("zones"),
                                 abbreviate("networks")));
+        if (planner.removesVolumeAgent()) {
+            registry.requireNoPrimary(installation.member());
+            MemberManifests.volumeAgent()
+                    .reversed()
+                    .forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
+            cluster.delete(VolumeCertificates.MEMBER_SECRET);
+            progress.accept(
+                    "removed the volume agent; its files stay in /var/lib/portolan-volumes on the"
+                            + " nodes");
+        }
         if (planner.revokesEarlierTokens()) {
             cluster.delete(
                     new ResourceKey(ResourceType.SERVICE_ACCOUNTS, Namespace.SYSTEM, "portolan"));
@@ -123,6 +133,10 @@ public final class MemberJoin {
         memberObjects().forEach(cluster::apply);
         progress.accept("installed the ServiceAccounts, their RBAC rules, the CRDs and the agent");
 
+        if (planner.replicatesVolumes()) {
+            cluster.apply(VolumeCertificates.issue(registry, installation.member()));
+            progress.accept("installed the volume agent and its certificate");
+        }
         Optional<String> manualDnsReason =
                 installation.skipDns()
                         ? Optional.of("--skip-dns is set")
@@ -147,7 +161,7 @@ public final class MemberJoin {
                 "registered in " + installation.mode().name().toLowerCase(Locale.ROOT) + " mode");
 
         var readiness = new JoinReadiness(registry, cluster, progress);
-        readiness.awaitAgent(timeout);
+        readiness.awaitAgents(timeout);
         if (manualDnsReason.isEmpty()) {
             readiness.awaitDns();
         }
@@ -161,6 +175,9 @@ public final class MemberJoin {
                         .filter(found -> !MemberManifests.isInstalled(found))
                         .isPresent());
         objects.addAll(MemberManifests.owned(installation));
+        if (planner.replicatesVolumes()) {
+            objects.addAll(MemberManifests.volumeAgent(installation));
+        }
         return objects;
     }
 

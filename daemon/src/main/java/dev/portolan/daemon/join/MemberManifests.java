@@ -28,6 +28,9 @@ final class MemberManifests {
     static final ResourceKey AGENT =
             new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.SYSTEM, "portolan-agent");
 
+    static final ResourceKey VOLUME_AGENT =
+            new ResourceKey(ResourceType.DAEMON_SETS, Namespace.SYSTEM, "portolan-volumes");
+
     private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
     private static final String MANAGER = "portolan-join";
 
@@ -77,6 +80,27 @@ final class MemberManifests {
         return loadResource("agent.yaml");
     }
 
+    /** Returns the volume agent's CRD, RBAC objects and DaemonSet, in apply order. */
+    static List<Document> volumeAgent() {
+        return Stream.concat(
+                        Stream.of(MemberCrds.volumeGroups()), loadResource("volumes.yaml").stream())
+                .toList();
+    }
+
+    /** Returns {@link #volumeAgent()} for one member. */
+    static List<Document> volumeAgent(MemberInstallation installation) {
+        return volumeAgent().stream()
+                .map(object ->
+                        object.kind().equals("DaemonSet")
+                                ? withContainer(
+                                        object,
+                                        installation,
+                                        List.of("--image=" + installation.image()))
+                                : object)
+                .map(MemberManifests::labelled)
+                .toList();
+    }
+
     /** Returns true if a join created the object. */
     static boolean isInstalled(Document object) {
         return MANAGER.equals(object.labels().get(MANAGED_BY));
@@ -97,15 +121,25 @@ final class MemberManifests {
     }
 
     private static Document configured(Document deployment, MemberInstallation installation) {
-        return deployment.edit(root -> {
+        return withContainer(
+                deployment,
+                installation,
+                installation.mode() == ConnectionMode.Pull
+                        ? installation.controlNodes().stream()
+                                .map(node -> "--control=" + node)
+                                .toList()
+                        : List.of());
+    }
+
+    private static Document withContainer(
+            Document workload, MemberInstallation installation, List<String> options) {
+        return workload.edit(root -> {
             ArrayNode arguments =
                     root.withObject("/spec/template/spec/containers/0")
                             .put("image", installation.image())
                             .withArray("/args");
             arguments.add("--member=" + installation.member());
-            if (installation.mode() == ConnectionMode.Pull) {
-                installation.controlNodes().forEach(node -> arguments.add("--control=" + node));
-            }
+            options.forEach(arguments::add);
         });
     }
 

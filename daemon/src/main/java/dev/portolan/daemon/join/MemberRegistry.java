@@ -12,12 +12,14 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.ProtectedApplication;
 
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The command line's access to the MemberClusters and their Secrets in the control cluster. A
@@ -34,6 +36,24 @@ public final class MemberRegistry {
         return control.list(path(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, "")).stream()
                 .map(MemberCluster::read)
                 .toList();
+    }
+
+    /**
+     * Fails if a member runs protected workloads, whose pods are killed when its volume agent goes.
+     */
+    void requireNoPrimary(ClusterName member) {
+        List<String> applications =
+                control.list(path(ResourceType.PROTECTED_APPLICATIONS, Namespace.NONE, "")).stream()
+                        .map(ProtectedApplication::read)
+                        .filter(application ->
+                                application.status().workloadMember().equals(Optional.of(member)))
+                        .map(application -> application.namespace() + "/" + application.name())
+                        .toList();
+        if (!applications.isEmpty()) {
+            throw new ClientException(
+                    "%s is the primary of %s; first move them with `portolan dr`, or delete the ProtectedApplications. Nothing was changed."
+                            .formatted(member, String.join(", ", applications)));
+        }
     }
 
     public Optional<MemberCluster> find(ClusterName name) {
@@ -109,6 +129,28 @@ public final class MemberRegistry {
     /** Creates an object, or sets its fields in the existing one. */
     void merge(Document object) {
         write("PATCH", object, "");
+    }
+
+    /**
+     * Returns a stored object, which is first created if it does not exist. Safe to run
+     * concurrently.
+     */
+    Document findOrCreate(ResourceKey key, Supplier<Document> object) {
+        return control.find(path(key))
+                .orElseGet(() -> {
+                    ControlClient.Answer response =
+                            control.send(
+                                    "POST",
+                                    path(key.type(), key.namespace(), ""),
+                                    "application/json",
+                                    object.get().toJson());
+                    if (response.status() != 409) {
+                        ControlClient.require(response, "create " + key);
+                    }
+                    return control.find(path(key))
+                            .orElseThrow(() ->
+                                    new ClientException(key + " was deleted meanwhile; try again"));
+                });
     }
 
     /** Creates an object, or replaces the existing one. */

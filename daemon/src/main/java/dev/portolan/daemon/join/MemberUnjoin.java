@@ -47,6 +47,9 @@ public record MemberUnjoin(
             return; // The same cluster is also registered under another name, and its objects
             // belong to that member.
         }
+        if (!force) {
+            registry.requireNoPrimary(name);
+        }
         Optional<ClusterClient> stored =
                 member.filter(found -> admin.isEmpty() && found.isReady()).flatMap(registry::open);
         try {

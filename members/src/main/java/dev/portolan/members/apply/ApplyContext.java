@@ -11,6 +11,7 @@ import java.util.Map;
  * The inputs from which {@link ApplyPlanner} plans the writes to one member cluster. Immutable.
  *
  * @param storageClasses the mapping from the federation's storage classes to the member's
+ * @param gateImage the image of the init container of protected workloads; empty to add none
  * @param derivedObjects the objects that Portolan generates for the member, with federation label
  *     and digest
  * @param liveObjects the member's objects that this federation manages
@@ -20,6 +21,7 @@ import java.util.Map;
 public record ApplyContext(
         ClusterName member,
         Map<String, String> storageClasses,
+        String gateImage,
         DesiredState desiredState,
         Map<ResourceKey, Document> derivedObjects,
         Map<ResourceKey, Document> liveObjects,
@@ -37,6 +39,7 @@ public record ApplyContext(
         return new ApplyContext(
                 member,
                 storageClasses,
+                gateImage,
                 desiredState,
                 derivedObjects,
                 newLiveObjects,

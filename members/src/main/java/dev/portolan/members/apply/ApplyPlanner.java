@@ -254,7 +254,8 @@ final class ApplyPlanner {
         return planApplyIfChanged(
                 input,
                 desired.key(),
-                manifests.render(desired, context.storageClasses(), manifestReplicas),
+                manifests.render(
+                        desired, context.storageClasses(), context.gateImage(), manifestReplicas),
                 live);
     }
 

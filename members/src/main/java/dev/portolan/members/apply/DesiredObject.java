@@ -7,6 +7,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.GateContainer;
 
 import java.util.Map;
 import java.util.Set;
@@ -17,8 +18,11 @@ import java.util.Set;
  *
  * @param asked the replicas requested across the federation; 0 for objects without pods
  * @param shares the replicas assigned to each target member; 0 for objects without replicas
+ * @param isProtected whether its volumes are replicated, so that its pods need the {@link
+ *     GateContainer}
  */
-public record DesiredObject(StoredObject template, int asked, Map<ClusterName, Integer> shares) {
+public record DesiredObject(
+        StoredObject template, int asked, Map<ClusterName, Integer> shares, boolean isProtected) {
     private static final Set<ResourceType> SCALABLE_TYPES =
             Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.REPLICA_SETS);
     private static final Set<ResourceType> WORKLOAD_TYPES =
@@ -31,6 +35,11 @@ public record DesiredObject(StoredObject template, int asked, Map<ClusterName, I
 
     public DesiredObject {
         shares = Map.copyOf(shares);
+    }
+
+    /** Creates an object whose volumes are not replicated. */
+    public DesiredObject(StoredObject template, int asked, Map<ClusterName, Integer> shares) {
+        this(template, asked, shares, /* isProtected= */ false);
     }
 
     public ResourceKey key() {
@@ -68,9 +77,13 @@ public record DesiredObject(StoredObject template, int asked, Map<ClusterName, I
     /**
      * Renders the manifest for a member, with all {@link ManagedMetadata} except the term, which is
      * added on write.
+     *
+     * @param gateImage the image of the {@link GateContainer}; empty to add none
      */
-    public Document render(StorageClassMap classes, int replicas, FederationUid federation) {
-        Document content = classes.applyTo(TemplateSanitizer.sanitize(template.content()));
+    public Document render(
+            StorageClassMap classes, String gateImage, int replicas, FederationUid federation) {
+        Document mapped = classes.applyTo(TemplateSanitizer.sanitize(template.content()));
+        Document content = gateImage.isEmpty() ? mapped : GateContainer.addTo(mapped, gateImage);
         Document scaled =
                 SCALABLE_TYPES.contains(key().type())
                         ? content.edit(root -> {

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.ReservationAnnotation;
 
 import java.util.HashMap;
@@ -56,6 +57,40 @@ public record DesiredState(
 
     public DesiredState withHolds(NamespaceHolds newHolds) {
         return new DesiredState(byKey, templateExists, namespaces, newHolds);
+    }
+
+    /**
+     * Marks the workloads of the applications that have a primary. Before that, no volume agent
+     * would admit their pods.
+     */
+    public DesiredState withProtection(List<ProtectedApplication> applications) {
+        Map<ResourceKey, DesiredObject> marked = new TreeMap<>();
+        for (ProtectedApplication application : applications) {
+            ProtectedApplication.Target workload = application.spec().workload();
+            DesiredObject desired =
+                    byKey.get(
+                            new ResourceKey(
+                                    ResourceTypeResolver.resolve(
+                                            workload.apiVersion(), workload.kind(), List.of()),
+                                    application.namespace(),
+                                    workload.name()));
+            if (desired != null
+                    && desired.isWorkload()
+                    && application.status().primary().isPresent()) {
+                marked.put(
+                        desired.key(),
+                        new DesiredObject(
+                                desired.template(),
+                                desired.asked(),
+                                desired.shares(),
+                                /* isProtected= */ true));
+            }
+        }
+        if (marked.isEmpty()) {
+            return this;
+        }
+        byKey.forEach(marked::putIfAbsent);
+        return new DesiredState(marked, templateExists, namespaces, holds);
     }
 
     /**

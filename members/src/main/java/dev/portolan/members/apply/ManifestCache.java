@@ -18,7 +18,8 @@ public final class ManifestCache {
     private Map<CacheKey, Rendered> previous = new HashMap<>();
 
     /** Comparable, so that {@code HashMap} stays fast if the hash codes of names collide. */
-    private record CacheKey(ResourceKey key, Map<String, String> storageClasses, int replicas)
+    private record CacheKey(
+            ResourceKey key, Map<String, String> storageClasses, String gateImage, int replicas)
             implements Comparable<CacheKey> {
         @Override
         public int compareTo(CacheKey other) {
@@ -43,8 +44,16 @@ public final class ManifestCache {
      * unchanged.
      */
     public Document render(
-            DesiredObject desired, Map<String, String> storageClasses, int replicas) {
-        var cacheKey = new CacheKey(desired.key(), storageClasses, replicas);
+            DesiredObject desired,
+            Map<String, String> storageClasses,
+            String gateImage,
+            int replicas) {
+        var cacheKey =
+                new CacheKey(
+                        desired.key(),
+                        storageClasses,
+                        desired.isProtected() ? gateImage : "",
+                        replicas);
         Rendered cached =
                 current.containsKey(cacheKey) ? current.get(cacheKey) : previous.get(cacheKey);
         if (cached == null || !cached.template().equals(desired.template())) {
@@ -52,7 +61,10 @@ public final class ManifestCache {
                     new Rendered(
                             desired.template(),
                             desired.render(
-                                    new StorageClassMap(storageClasses), replicas, federation));
+                                    new StorageClassMap(storageClasses),
+                                    cacheKey.gateImage(),
+                                    replicas,
+                                    federation));
         }
         current.put(cacheKey, cached);
         return cached.body();

@@ -16,6 +16,7 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.service.MemberService;
+import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.ServiceRef;
 
 import org.slf4j.Logger;
@@ -131,9 +132,17 @@ public record FederationSnapshot(
         }
         DesiredState desiredState =
                 DesiredState.of(
-                        placements.values().stream().map(StoredPlacement::placement).toList(),
-                        definitions,
-                        key -> store.get(key, ReadConsistency.LOCAL));
+                                placements.values().stream()
+                                        .map(StoredPlacement::placement)
+                                        .toList(),
+                                definitions,
+                                key -> store.get(key, ReadConsistency.LOCAL))
+                        .withProtection(
+                                listAll(store, ResourceType.PROTECTED_APPLICATIONS).stream()
+                                        .flatMap(object ->
+                                                tryParse(object, ProtectedApplication::read)
+                                                        .stream())
+                                        .toList());
         return new FederationSnapshot(
                 members,
                 placements,

@@ -201,7 +201,11 @@ final class StatusReportPlanner {
 
     private String digest(DesiredObject desired, FederationSnapshot.Member member, int replicas) {
         return ManagedMetadata.contentDigest(
-                manifests.render(desired, member.cluster().spec().storageClasses(), replicas));
+                manifests.render(
+                        desired,
+                        member.cluster().spec().storageClasses(),
+                        member.cluster().spec().volumeGateImage(),
+                        replicas));
     }
 
     private static Write update(StoredObject before, Document after) {

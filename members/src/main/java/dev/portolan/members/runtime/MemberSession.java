@@ -242,6 +242,7 @@ final class MemberSession implements AutoCloseable {
         return new ApplyContext(
                 member.name(),
                 member.spec().storageClasses(),
+                member.spec().volumeGateImage(),
                 snapshot.intents(),
                 derivedObjects(snapshot, member, view),
                 view.managedObjects(),

@@ -42,7 +42,9 @@ abstract class ApplyPlannerFixture {
     }
 
     Document render(ResourceKey key, int replicas) {
-        return desiredObjects.get(key).render(new StorageClassMap(Map.of()), replicas, FEDERATION);
+        return desiredObjects
+                .get(key)
+                .render(new StorageClassMap(Map.of()), "", replicas, FEDERATION);
     }
 
     /** Assigns all replicas of a template at revision 5 to one member. */
@@ -59,6 +61,7 @@ abstract class ApplyPlannerFixture {
         return new ApplyContext(
                 FRA,
                 Map.of(),
+                "",
                 desiredState,
                 derived,
                 liveObjects,

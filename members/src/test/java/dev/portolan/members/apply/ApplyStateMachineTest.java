@@ -163,6 +163,7 @@ class ApplyStateMachineTest {
                 new ApplyContext(
                         FRA,
                         Map.of(),
+                        "",
                         new DesiredState(Map.of(), _ -> false),
                         Map.of(key, withStatus),
                         Map.of(key, spec),
@@ -193,6 +194,7 @@ class ApplyStateMachineTest {
                         new ApplyContext(
                                 FRA,
                                 Map.of(),
+                                "",
                                 new DesiredState(desiredState, _ -> true),
                                 Map.of(),
                                 liveObjects,
@@ -217,7 +219,7 @@ class ApplyStateMachineTest {
     }
 
     private Document manifest() {
-        return desiredObject().render(new StorageClassMap(Map.of()), 0, FEDERATION);
+        return desiredObject().render(new StorageClassMap(Map.of()), "", 0, FEDERATION);
     }
 
     private DesiredObject desiredObject() {
@@ -231,7 +233,7 @@ class ApplyStateMachineTest {
     private ApplyContext context() {
         DesiredState desiredState = new DesiredState(Map.of(SETTINGS, desiredObject()), _ -> true);
         return new ApplyContext(
-                FRA, Map.of(), desiredState, Map.of(), liveObjects, Map.of(), facts, false);
+                FRA, Map.of(), "", desiredState, Map.of(), liveObjects, Map.of(), facts, false);
     }
 
     private List<ApplyStateMachine.Effect> failApply(String message, long millis) {

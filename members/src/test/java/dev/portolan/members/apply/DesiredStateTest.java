@@ -7,12 +7,15 @@ import static dev.portolan.members.MemberTestManifests.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.members.FederationUid;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.ProtectedApplication;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +53,47 @@ class DesiredStateTest {
                 .containsOnly(Map.entry(name("fra"), 0), Map.entry(name("lon"), 0));
         assertThat(desiredState.byKey().get(key(ResourceType.DEPLOYMENTS, "web")).shares())
                 .containsOnly(Map.entry(name("fra"), 3));
+    }
+
+    @Test
+    void aWorkloadGetsTheGateOnceItsApplicationHasAPrimary() {
+        putTemplate(
+                ResourceType.DEPLOYMENTS,
+                stored(ResourceType.DEPLOYMENTS, deployment("web", 1), 1));
+        DesiredState placed = desiredStateOf(placement("web", "fra", 1));
+
+        assertThat(initContainers(placed.withProtection(protectionOfWeb("{}")), "gate:1"))
+                .isEmpty();
+        DesiredState protectedState =
+                placed.withProtection(protectionOfWeb("{\"primary\": \"fra\"}"));
+        assertThat(initContainers(protectedState, "gate:1")).containsExactly("gate:1");
+        assertThat(initContainers(protectedState, ""))
+                .as("in a member without a volume agent")
+                .isEmpty();
+    }
+
+    private static List<ProtectedApplication> protectionOfWeb(String status) {
+        return List.of(
+                ProtectedApplication.read(
+                        Document.parse(
+"""
+{"metadata": {"namespace": "shop", "name": "web"}, "status": %s,
+ "spec": {"policyRef": "gold", "workload": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}}}
+"""
+                                        .formatted(status))));
+    }
+
+    private static List<String> initContainers(DesiredState state, String gateImage) {
+        return new ManifestCache(new FederationUid("federation"))
+                        .render(
+                                state.byKey().get(key(ResourceType.DEPLOYMENTS, "web")),
+                                Map.of(),
+                                gateImage,
+                                1)
+                        .items("spec", "template", "spec", "initContainers")
+                        .stream()
+                        .map(container -> container.path("image").asText())
+                        .toList();
     }
 
     @Test

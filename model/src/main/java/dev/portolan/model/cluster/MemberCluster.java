@@ -54,6 +54,8 @@ public record MemberCluster(
      *     the cloud region, if known
      * @param podNetwork the name of the pod network; members that share one reach each other's pods
      *     without a gateway. Empty for an isolated network
+     * @param volumeGateImage the image of the init container that fences protected workloads; empty
+     *     if the member has no volume agent on its nodes
      */
     public record Spec(
             String endpoint,
@@ -68,7 +70,8 @@ public record MemberCluster(
             Optional<Double> costPerCoreHour,
             Optional<Double> carbonIntensity,
             String podNetwork,
-            ConnectionMode mode) {
+            ConnectionMode mode,
+            String volumeGateImage) {
         public Spec {
             endpoint = endpoint == null ? "" : endpoint;
             credentialsRef = credentialsRef == null ? Optional.empty() : credentialsRef;
@@ -88,6 +91,7 @@ public record MemberCluster(
             carbonIntensity = requireNonNegative("carbonIntensity", carbonIntensity);
             podNetwork = podNetwork == null ? "" : podNetwork;
             mode = mode == null ? ConnectionMode.Push : mode;
+            volumeGateImage = volumeGateImage == null ? "" : volumeGateImage;
         }
 
         /** Creates the spec of a member in push mode, without cost or pod network. */
@@ -114,7 +118,8 @@ public record MemberCluster(
                     Optional.empty(),
                     Optional.empty(),
                     "",
-                    ConnectionMode.Push);
+                    ConnectionMode.Push,
+                    "");
         }
 
         private static Optional<Double> requireNonNegative(String name, Optional<Double> value) {

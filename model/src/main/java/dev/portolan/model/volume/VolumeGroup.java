@@ -374,17 +374,70 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
      *     it can restore them
      * @param unguarded the reason why the fence does not cover some pod that uses the claims;
      *     otherwise empty
-     * @param writer the epoch in which this node last wrote the volumes
+     * @param writer the epoch in which this member last wrote the volumes
+     * @param usedGenerations the highest number that an earlier host may have given to a snapshot
      */
     public record Host(
-            String node, String address, boolean awaitingPod, String unguarded, Epoch writer) {
-        public static final Host NONE = new Host("", "", false, "", Epoch.NONE);
+            String node,
+            String address,
+            boolean awaitingPod,
+            String unguarded,
+            Epoch writer,
+            Generation usedGenerations,
+            Optional<HostRequest> request) {
+        public static final Host NONE = of("", "", false, "", Epoch.NONE);
 
         public Host {
             node = node == null ? "" : node;
             address = address == null ? "" : address;
             unguarded = unguarded == null ? "" : unguarded;
             writer = writer == null ? Epoch.NONE : writer;
+            usedGenerations = usedGenerations == null ? Generation.NONE : usedGenerations;
+            request = request == null ? Optional.empty() : request;
+        }
+
+        /** Returns what a host reports about itself. */
+        public static Host of(
+                String node, String address, boolean awaitingPod, String unguarded, Epoch writer) {
+            return new Host(
+                    node,
+                    address,
+                    awaitingPod,
+                    unguarded,
+                    writer,
+                    Generation.NONE,
+                    Optional.empty());
+        }
+
+        /** Returns this report together with what other nodes have written to the stored one. */
+        public Host mergedWith(Host stored) {
+            return new Host(
+                    node,
+                    address,
+                    awaitingPod,
+                    unguarded.isEmpty()
+                            ? stored.request().map(HostRequest::unguarded).orElse("")
+                            : unguarded,
+                    writer,
+                    stored.usedGenerations(),
+                    stored.request());
+        }
+
+        public Host withRequest(Optional<HostRequest> newRequest) {
+            return new Host(
+                    node, address, awaitingPod, unguarded, writer, usedGenerations, newRequest);
+        }
+    }
+
+    /**
+     * A node's request to become the host, because pods that use the claims run there.
+     *
+     * @param port the port on which its agent receives snapshots
+     * @param unguarded the reason why the fence does not cover one of those pods; otherwise empty
+     */
+    public record HostRequest(String node, String address, int port, String unguarded) {
+        public HostRequest {
+            unguarded = unguarded == null ? "" : unguarded;
         }
     }
 

@@ -1,10 +1,13 @@
 package dev.portolan.replication.agent;
 
+import dev.portolan.replication.ReplicationException;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -22,6 +25,10 @@ final class AgentLoops implements AutoCloseable {
     private final PauseBarrier pauseBarrier;
     private final Duration failureBackoff;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+
+    /** The latest expected failure of each task, so that it is logged once. */
+    private final Map<String, String> lastErrors = new ConcurrentHashMap<>();
+
     private volatile boolean closed;
 
     /**
@@ -45,6 +52,16 @@ final class AgentLoops implements AutoCloseable {
         thread.start();
     }
 
+    /** Starts a task that repeats with a fixed delay. */
+    void every(String name, Duration delay, Runnable task) {
+        repeat(
+                name,
+                () -> {
+                    task.run();
+                    return delay;
+                });
+    }
+
     private void loop(String name, Supplier<Duration> iteration) {
         try {
             while (!closed) {
@@ -58,7 +75,15 @@ final class AgentLoops implements AutoCloseable {
 
     private Duration runOnce(String name, Supplier<Duration> iteration) {
         try {
-            return iteration.get();
+            Duration delay = iteration.get();
+            lastErrors.remove(name);
+            return delay;
+        } catch (ReplicationException e) {
+            String error = String.valueOf(e.getMessage());
+            if (!closed && !error.equals(lastErrors.put(name, error))) {
+                LOG.info("event=loop-retrying owner={} loop={} reason=\"{}\"", owner, name, error);
+            }
+            return failureBackoff;
         } catch (RuntimeException e) {
             LOG.error("event=loop-iteration-failed owner={} loop={}", owner, name, e);
             return failureBackoff;

@@ -13,6 +13,24 @@ public interface AgentNetwork {
      */
     Socket connect(InetSocketAddress remote, Duration timeout) throws IOException;
 
+    /**
+     * Connects from a local address, as {@link #connect(InetSocketAddress, Duration)} describes.
+     */
+    static Socket connect(InetSocketAddress local, InetSocketAddress remote, Duration timeout)
+            throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.bind(local);
+            socket.setTcpNoDelay(true);
+            socket.setSoTimeout((int) timeout.toMillis());
+            socket.connect(remote, (int) timeout.toMillis());
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
     /** Opens the listener for incoming transfers. The caller closes it. */
     ServerSocket listen() throws IOException;
 

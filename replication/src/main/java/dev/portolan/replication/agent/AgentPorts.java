@@ -9,6 +9,7 @@ package dev.portolan.replication.agent;
 public record AgentPorts(
         MemberVolumeApi member,
         ClaimMounts directories,
+        AgentNode node,
         AgentNetwork network,
         AgentClock clock,
         PauseBarrier pauseBarrier) {}

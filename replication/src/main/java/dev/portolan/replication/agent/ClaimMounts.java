@@ -14,13 +14,13 @@ import java.util.Optional;
  */
 @FunctionalInterface
 public interface ClaimMounts {
-    /** Returns the claim's directory, or empty if the claim is not bound. */
+    /** Returns the claim's directory, or empty if it is not mounted on this node. */
     Optional<Path> directory(Namespace namespace, String claim);
 
     /**
      * Returns the directories of a group's claims, by claim name.
      *
-     * @throws ReplicationException if a claim is not bound
+     * @throws ReplicationException if a claim is not mounted
      */
     default Map<String, Path> forGroup(VolumeGroup group) {
         Map<String, Path> directories = new HashMap<>();
@@ -34,7 +34,7 @@ public interface ClaimMounts {
                                                     + group.namespace()
                                                     + "/"
                                                     + claim
-                                                    + " is not bound to a volume yet")));
+                                                    + " is not mounted by any pod")));
         }
         return directories;
     }

@@ -23,13 +23,16 @@ final class DurableLedger {
     private final LedgerFile file;
     private final GroupWriteGate gate;
     private final MemberWriteGate memberGate;
+    private final PodFence pods;
 
     DurableLedger(
             ClusterName self,
             GroupName group,
             LedgerFile file,
             GroupWriteGate gate,
-            MemberWriteGate memberGate) {
+            MemberWriteGate memberGate,
+            PodFence pods) {
+        this.pods = pods;
         this.self = self;
         this.group = group;
         this.file = file;
@@ -49,6 +52,10 @@ final class DurableLedger {
         }
         // The fsync runs outside gate.update, where it would delay lease renewals.
         try (var _ = gate.pauseWrites()) {
+            if (get().isWriter() && !next.isWriter()) {
+                // The controller takes the new ledger as proof that no pod writes any more.
+                pods.stop(GroupClaims.of(get()));
+            }
             file.write(next);
             gate.update(fence -> fence.withLedger(next));
         }

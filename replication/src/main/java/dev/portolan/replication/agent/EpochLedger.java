@@ -7,6 +7,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
+import dev.portolan.replication.ReplicationException;
 
 import java.util.Comparator;
 import java.util.List;
@@ -57,6 +58,37 @@ public record EpochLedger(
                 Epoch.NONE,
                 Optional.empty(),
                 Optional.empty());
+    }
+
+    /**
+     * Returns the ledger of a node that becomes a group's host, from the status that the previous
+     * host left.
+     *
+     * @throws ReplicationException if the spec is older than that status; the controller will
+     *     replace it
+     */
+    static EpochLedger adopt(VolumeGroup group) {
+        VolumeGroup.Status status = group.status();
+        VolumeGroup.Spec spec = group.spec();
+        if (spec.lease()
+                .filter(offered -> offered.version() < status.lease().version())
+                .isPresent()) {
+            throw new ReplicationException("waiting for the current lease terms");
+        }
+        Optional<Role> role =
+                status.stepDown()
+                        .filter(done -> done.epoch().equals(status.epochSeen()))
+                        .map(_ -> Role.Secondary);
+        return new EpochLedger(
+                        spec.group(),
+                        group.namespace(),
+                        spec.claims(),
+                        status.epochSeen(),
+                        role,
+                        status.host().writer(),
+                        status.stepDown(),
+                        Optional.empty())
+                .applySpec(spec);
     }
 
     /**

@@ -35,6 +35,7 @@ final class GroupAgent {
     private final GroupWriteGate gate;
     private final DurableLedger ledger;
     private final LocalGenerations generations;
+    private final GroupPods pods;
     private final GroupSnapshotter snapshotter;
     private final VolumeHandover handover;
     private final GenerationReplicator replicator;
@@ -45,19 +46,30 @@ final class GroupAgent {
     private volatile Epoch lastRejectedEpoch = Epoch.NONE;
     private volatile String message = "";
 
+    /** Guarded by the lock. */
+    private boolean closed;
+
     GroupAgent(
-            ClusterName self,
+            GroupEnvironment environment,
             EpochLedger initialLedger,
             Path directory,
-            AgentPorts ports,
-            MemberWriteGate memberGate,
-            VolumeAgentOptions options) {
-        this.self = self;
+            GenerationStore store) {
+        self = environment.self();
+        AgentPorts ports = environment.ports();
+        VolumeAgentOptions options = environment.options();
         group = GroupName.parse(initialLedger.group());
-        generations = new LocalGenerations(GenerationStore.open(group, directory));
+        generations = new LocalGenerations(store);
         gate = new GroupWriteGate(WriteFence.closed(initialLedger), ports.clock(), options);
-        ledger = new DurableLedger(self, group, new LedgerFile(directory), gate, memberGate);
-        snapshotter = new GroupSnapshotter(ports, gate, generations);
+        ledger =
+                new DurableLedger(
+                        self,
+                        group,
+                        new LedgerFile(directory),
+                        gate,
+                        environment.gate(),
+                        ports.node().pods());
+        pods = new GroupPods(ports, gate);
+        snapshotter = new GroupSnapshotter(ports, gate, pods, generations);
         handover = new VolumeHandover(ports, generations);
         replicator = new GenerationReplicator(self, generations.store(), ports.network(), options);
         leaseRenewer = new VolumeLeaseRenewer(self, group, ports, gate, options);
@@ -65,6 +77,14 @@ final class GroupAgent {
 
     GroupName group() {
         return group;
+    }
+
+    EpochLedger ledger() {
+        return ledger.get();
+    }
+
+    GroupPods pods() {
+        return pods;
     }
 
     Optional<VolumeGroup> desired() {
@@ -102,19 +122,25 @@ final class GroupAgent {
     void reconcile() {
         lock.lock();
         try {
+            if (closed) {
+                return;
+            }
             ledger.update(ledger.get().supersededBy(gate.fence().witnessedEpoch()));
             generations.verifyOnce();
             Optional<VolumeGroup> volumeGroup = desired;
             if (volumeGroup.isPresent()) {
-                ledger.update(ledger.get().applySpec(volumeGroup.get().spec()));
-                message = runNextAction(volumeGroup.get());
+                message =
+                        pods.drainFor(volumeGroup.get().spec())
+                                .orElseGet(() -> apply(volumeGroup.get()));
             }
         } catch (ReplicationException e) {
-            LOG.warn(
-                    "event=reconcile-failed member={} group={} reason=\"{}\"",
-                    self,
-                    group,
-                    e.getMessage());
+            if (!message.equals(e.getMessage())) {
+                LOG.warn(
+                        "event=reconcile-failed member={} group={} reason=\"{}\"",
+                        self,
+                        group,
+                        e.getMessage());
+            }
             message = String.valueOf(e.getMessage());
         } catch (RuntimeException e) {
             message = "internal error in the volume agent: " + e;
@@ -122,6 +148,38 @@ final class GroupAgent {
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Applies the spec, runs the next action once the claims that it needs are mounted, and returns
+     * the status message.
+     */
+    private String apply(VolumeGroup volumeGroup) {
+        ledger.update(ledger.get().applySpec(volumeGroup.spec()));
+        EpochLedger current = ledger.get();
+        Optional<String> unmounted =
+                switch (current.nextAction(volumeGroup.spec().promote())) {
+                    case AgentAction.PromoteFromSnapshot _ -> {
+                        handover.createClaims(volumeGroup);
+                        yield pods.awaitForRestore();
+                    }
+                    case AgentAction.StepDown _ when !current.hasSteppedDown() ->
+                            pods.awaitForReading();
+                    case AgentAction.PreserveDivergence _
+                            when !current.handedOverCleanly(
+                                    volumeGroup.spec().promote().orElse(Generation.NONE)) ->
+                            pods.awaitForReading();
+                    case AgentAction.Wait _,
+                            AgentAction.PromoteInPlace _,
+                            AgentAction.ServeAsPrimary _,
+                            AgentAction.StepDown _,
+                            AgentAction.PreserveDivergence _,
+                            AgentAction.ServeAsSecondary _ -> {
+                        pods.finishReading();
+                        yield Optional.empty();
+                    }
+                };
+        return unmounted.orElseGet(() -> runNextAction(volumeGroup));
     }
 
     private String runNextAction(VolumeGroup volumeGroup) {
@@ -189,11 +247,27 @@ final class GroupAgent {
     private Optional<String> commit(TransferHello hello, StagedGeneration staged) {
         lock.lock();
         try {
-            Optional<String> rejection = admission().rejectionReason(hello);
+            Optional<String> rejection =
+                    closed
+                            ? Optional.of("this node no longer hosts " + group)
+                            : admission().rejectionReason(hello);
             if (rejection.isEmpty()) {
                 generations.commit(staged);
             }
             return rejection;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Waits for the action in progress. The ledger and the generations do not change afterwards.
+     */
+    void close() {
+        leaseRenewer.close();
+        lock.lock();
+        try {
+            closed = true;
         } finally {
             lock.unlock();
         }
@@ -216,7 +290,7 @@ final class GroupAgent {
                 current.stepDown(),
                 0,
                 leaseRenewer.report(),
-                VolumeGroup.Host.NONE);
+                pods.report(current, current.isWriter() && denial.isEmpty()));
     }
 
     private String statusMessage(Optional<String> denial) {

@@ -12,6 +12,8 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,10 +26,13 @@ final class GroupSnapshotter {
 
     private final AgentPorts ports;
     private final GroupWriteGate gate;
+    private final GroupPods pods;
     private final LocalGenerations generations;
     private Optional<Instant> lastSnapshotTime = Optional.empty();
 
-    GroupSnapshotter(AgentPorts ports, GroupWriteGate gate, LocalGenerations generations) {
+    GroupSnapshotter(
+            AgentPorts ports, GroupWriteGate gate, GroupPods pods, LocalGenerations generations) {
+        this.pods = pods;
         this.ports = ports;
         this.gate = gate;
         this.generations = generations;
@@ -55,10 +60,14 @@ final class GroupSnapshotter {
     /** Takes a snapshot and returns its number. Writes are frozen only for the last step. */
     Generation takeSnapshot(VolumeGroup volumeGroup, Epoch epoch) {
         Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
-        Generation number = nextGeneration(volumeGroup.spec().promote().orElse(Generation.NONE));
+        Generation number =
+                nextGeneration(
+                        Collections.max(
+                                List.of(
+                                        volumeGroup.spec().promote().orElse(Generation.NONE),
+                                        volumeGroup.status().host().usedGenerations())));
         var id = new GenerationId(epoch, number);
-        StagedGeneration staged =
-                generations.store().stageSnapshot(id, directories, gate::pauseWrites);
+        StagedGeneration staged = generations.store().stageSnapshot(id, directories, pods::pause);
         try (staged) {
             generations.commit(staged);
         }
@@ -69,7 +78,7 @@ final class GroupSnapshotter {
 
     /**
      * Returns the next snapshot number. Numbering continues after the newest local snapshot or
-     * after {@code floor}, the snapshot from which this primary started, whichever is higher.
+     * after {@code floor}, the highest number used elsewhere, whichever is higher.
      */
     private Generation nextGeneration(Generation floor) {
         Generation newest =

@@ -40,6 +40,12 @@ final class GroupWriteGate {
         return fence.denialReason(clock.nanos().getAsLong(), clock.wall().instant(), writeMargin);
     }
 
+    /** Returns the time for which writes stay permitted; not positive if they are denied. */
+    Duration remainingLease() {
+        return fence.remaining(clock.nanos().getAsLong(), clock.wall().instant())
+                .minus(writeMargin);
+    }
+
     WriteGate.Permit tryWrite(WriteGate.EpochWrite write) {
         try {
             if (!lock.readLock().tryLock(freezeTimeout.toMillis(), TimeUnit.MILLISECONDS)) {

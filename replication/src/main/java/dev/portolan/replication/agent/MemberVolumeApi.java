@@ -4,8 +4,10 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The volume agent's client for the Kubernetes API of its own member cluster. Calls block with a
@@ -13,14 +15,23 @@ import java.util.Optional;
  * Thread-safe.
  */
 public interface MemberVolumeApi {
-    /** Lists the VolumeGroup objects in all namespaces, skipping invalid ones. */
+    /** Lists the VolumeGroup objects in all namespaces from a cache, skipping invalid ones. */
     List<VolumeGroup> listGroups();
 
     /** Reads a group's VolumeGroup from the API server, never from a cache. */
     Optional<VolumeGroup> find(GroupName group);
 
-    /** Replaces the status of a VolumeGroup and leaves its spec unchanged. */
-    void writeStatus(VolumeGroup group, VolumeGroup.Status status);
+    /**
+     * Replaces the status of a VolumeGroup by compare-and-swap, and returns false if there was
+     * nothing to write.
+     *
+     * @param change computes the status from the stored object; called again after a conflict
+     */
+    boolean updateStatus(
+            GroupName group, Function<VolumeGroup, Optional<VolumeGroup.Status>> change);
+
+    /** Returns the time since which a node is not Ready or does not exist; empty if it is Ready. */
+    Optional<Instant> nodeDownSince(String node);
 
     /** Creates the PersistentVolumeClaim unless it exists. */
     void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage);

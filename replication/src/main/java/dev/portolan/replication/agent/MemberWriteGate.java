@@ -24,6 +24,11 @@ public final class MemberWriteGate implements WriteGate {
         }
     }
 
+    /** Permits all future writes to the ledger's claims. */
+    void unregister(EpochLedger ledger) {
+        ledger.claims().forEach(claim -> gates.remove(new Claim(ledger.namespace(), claim)));
+    }
+
     @Override
     public Permit tryWrite(Namespace namespace, String claim, EpochWrite write) {
         GroupWriteGate gate = gates.get(new Claim(namespace, claim));

@@ -7,7 +7,7 @@ import java.time.Duration;
 /**
  * Options of a volume agent.
  *
- * @param pollInterval the time between reads of the VolumeGroup objects
+ * @param pollInterval the time between reads of the cached VolumeGroup objects
  * @param writeMargin the time before lease expiry in which no write may start
  * @param freezeTimeout the time that a write waits for a snapshot before it is denied
  * @param transferTimeout the idle timeout of a transfer
@@ -21,7 +21,7 @@ public record VolumeAgentOptions(
         PeerTls tls) {
     public static VolumeAgentOptions defaults(PeerTls tls) {
         return new VolumeAgentOptions(
-                Duration.ofSeconds(1),
+                Duration.ofMillis(300),
                 Duration.ofMillis(500),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(20),

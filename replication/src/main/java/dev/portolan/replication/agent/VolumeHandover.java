@@ -39,14 +39,15 @@ final class VolumeHandover {
         return divergenceMessage;
     }
 
-    /**
-     * Creates missing claims and restores generation {@code from}, or a newer one of the same
-     * history, into them.
-     */
-    void promote(VolumeGroup volumeGroup, EpochLedger ledger, Generation from) {
+    /** Creates the claims that do not exist yet. */
+    void createClaims(VolumeGroup volumeGroup) {
         for (VolumeGroup.ClaimStorage storage : volumeGroup.spec().storage()) {
             ports.member().ensureClaim(volumeGroup.namespace(), storage);
         }
+    }
+
+    /** Restores generation {@code from}, or a newer one of the same history, into the claims. */
+    void promote(VolumeGroup volumeGroup, EpochLedger ledger, Generation from) {
         Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
         if (!ledger.writer().equals(Epoch.NONE)) {
             preserveDivergence(volumeGroup, ledger);

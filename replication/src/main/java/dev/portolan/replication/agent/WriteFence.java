@@ -31,6 +31,12 @@ public record WriteFence(
 
     /** A renewed lease, with its start on both local clocks. */
     public record Lease(Epoch epoch, long startNanos, Instant startTime, Duration duration) {
+        private Duration age(long nanos, Instant wall) {
+            Duration monotonicAge = Duration.ofNanos(nanos - startNanos);
+            Duration wallAge = Duration.between(startTime, wall);
+            return monotonicAge.compareTo(wallAge) > 0 ? monotonicAge : wallAge;
+        }
+
         private boolean endsAfter(Lease other) {
             return startNanos - other.startNanos > other.duration.toNanos() - duration.toNanos();
         }
@@ -132,6 +138,13 @@ public record WriteFence(
         return new WriteFence(ledger, renewed.or(() -> lease), next, witnessedEpoch);
     }
 
+    /** Returns the time until the lease ends; zero if this member may not write. */
+    Duration remaining(long nanos, Instant wall) {
+        return lease.filter(_ -> ledger.isWriter())
+                .map(held -> held.duration().minus(held.age(nanos, wall)))
+                .orElse(Duration.ZERO);
+    }
+
     /**
      * Returns the reason why writes are denied, or empty if they are permitted.
      *
@@ -150,11 +163,8 @@ public record WriteFence(
             return Optional.of(
                     "the lease of epoch " + ledger.epochSeen() + " lacks a majority of votes");
         }
-        Duration monotonicAge = Duration.ofNanos(nanos - lease.get().startNanos());
-        Duration wallAge = Duration.between(lease.get().startTime(), wall);
-        Duration age = monotonicAge.compareTo(wallAge) > 0 ? monotonicAge : wallAge;
-        Duration remaining = lease.get().duration().minus(age);
-        return remaining.compareTo(margin) > 0
+        Duration age = lease.get().age(nanos, wall);
+        return remaining(nanos, wall).compareTo(margin) > 0
                 ? Optional.empty()
                 : Optional.of(
                         "the lease of epoch "

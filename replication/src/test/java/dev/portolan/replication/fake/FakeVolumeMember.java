@@ -13,10 +13,12 @@ import dev.portolan.replication.agent.MemberVolumeApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** A fake member cluster with VolumeGroup objects in memory and a directory for each claim. */
 public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
@@ -79,11 +81,19 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     }
 
     @Override
-    public void writeStatus(VolumeGroup group, VolumeGroup.Status status) {
-        requireReachable();
-        objects.computeIfPresent(
-                group.name(),
-                (name, old) -> old.edit(root -> root.set("status", Json.tree(status))));
+    public synchronized boolean updateStatus(
+            GroupName group, Function<VolumeGroup, Optional<VolumeGroup.Status>> change) {
+        Optional<VolumeGroup.Status> status = find(group).flatMap(change);
+        status.ifPresent(next ->
+                objects.computeIfPresent(
+                        VolumeGroup.objectName(group),
+                        (_, old) -> old.edit(root -> root.set("status", Json.tree(next)))));
+        return status.isPresent();
+    }
+
+    @Override
+    public Optional<Instant> nodeDownSince(String node) {
+        return Optional.empty();
     }
 
     @Override

@@ -26,6 +26,7 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.agent.AgentClock;
+import dev.portolan.replication.agent.AgentNode;
 import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.PauseBarrier;
 import dev.portolan.replication.agent.VolumeAgent;
@@ -98,6 +99,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                         new AgentPorts(
                                 member,
                                 member,
+                                AgentNode.WHOLE_MEMBER,
                                 network(name),
                                 new AgentClock(System::nanoTime, clock),
                                 PauseBarrier.NEVER_PAUSED),

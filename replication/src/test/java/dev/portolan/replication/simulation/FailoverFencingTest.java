@@ -132,7 +132,7 @@ class FailoverFencingTest {
         reconcileAt(2, 11, 12);
         assertThat(status.workloadMember()).contains(A);
 
-        statusOfB = statusOfB.withHost(new VolumeGroup.Host("n1", "", true, "", Epoch.NONE));
+        statusOfB = statusOfB.withHost(VolumeGroup.Host.of("n1", "", true, "", Epoch.NONE));
         reconcileAt(13);
         statusOfB = statusOfB.withHost(VolumeGroup.Host.NONE);
         reconcileAt(14);

@@ -87,6 +87,7 @@ spec:
                   x-kubernetes-list-type: set
                   items: {type: string}
                 podNetwork: {type: string, description: The name of the pod network. Clusters with the same value reach each other's pods without a gateway.}
+                volumeGateImage: {type: string, description: "The image of the init container that fences protected workloads. `portolan join --volumes` sets it once. A change restarts those workloads."}
             status:
               type: object
               description: The observed state of the cluster.

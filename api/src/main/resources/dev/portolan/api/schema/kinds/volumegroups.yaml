@@ -145,4 +145,14 @@ spec:
                     address: {type: string, description: "The address at which peers reach the agent. If it is empty, they use the member's gateway or the host of its API server."}
                     awaitingPod: {type: boolean, description: Whether a new primary needs the workload's pod to mount the claims before it can restore them.}
                     unguarded: {type: string, description: The reason why the fence does not cover some pod that uses the claims.}
-                    writer: {type: integer, format: int64, minimum: 0, description: The epoch in which this node last wrote the volumes.}
+                    writer: {type: integer, format: int64, minimum: 0, description: The epoch in which this member last wrote the volumes.}
+                    usedGenerations: {type: integer, format: int64, minimum: 0, description: The highest number that an earlier host may have given to a snapshot.}
+                    request:
+                      type: object
+                      description: Another node's request to own the group, because pods that use the claims run there.
+                      required: [node, address, port]
+                      properties:
+                        node: {type: string, description: The node's name.}
+                        address: {type: string, description: The address of its agent.}
+                        port: {type: integer, format: int32, description: The port on which its agent receives snapshots.}
+                        unguarded: {type: string, description: The reason why the fence does not cover one of those pods.}

@@ -1,0 +1,230 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.resource.Document;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The PostgreSQL of {@code deploy/examples}, protected, with a client in every member that commits
+ * to whichever server runs there. Each change of primary is checked against the clients' records.
+ */
+final class ProtectedPostgres implements AutoCloseable {
+    private static final Path EXAMPLES = LabFederation.ROOT.resolve("deploy/examples");
+    private static final String APPLICATION = "protectedapplication/postgres";
+    private static final String POD = "pod/postgres-0";
+
+    private final LabFederation federation;
+    private final TestNamespace namespace;
+    private final CommitLog commits;
+    private final List<String> primaries = new ArrayList<>();
+    private final Set<String> lostEarlier = new HashSet<>();
+
+    /**
+     * The outcome of a change of primary.
+     *
+     * @param downtime the time from the fault to the first commit on the new primary
+     * @param lost the time from the first to the last commit that was lost
+     */
+    record Recovery(
+            String from,
+            String to,
+            Duration downtime,
+            int lostCommits,
+            Duration lost,
+            long reportedLossSeconds) {}
+
+    ProtectedPostgres(LabFederation federation) {
+        this.federation = federation;
+        namespace = TestNamespace.create(federation, "postgres");
+        commits = new CommitLog(namespace.name());
+    }
+
+    /** Starts the database and its clients, and then adds the protection. */
+    void start() {
+        String image =
+                CommandResult.run(List.of(LabFederation.ROOT + "/scripts/postgres-image"), "")
+                        .success();
+        LabFederation.inEachMember(member -> {
+            federation.lab("load", member, image);
+            federation.join(member, "--volumes").success();
+            federation.member(member).run("create", "namespace", namespace.name());
+            eventually(() ->
+                    namespace
+                            .member(member)
+                            .run(
+                                    "apply",
+                                    "-f",
+                                    "src/test/resources/dev/portolan/chaos/e2e/commit-client.yaml"));
+        });
+        control().run("apply", "-f", EXAMPLES.resolve("postgres.yaml").toString());
+        eventually(() ->
+                assertThat(control().field("statefulset/postgres", "{.status.readyReplicas}"))
+                        .isEqualTo("1"));
+        primaries.add(
+                control().field("placement/postgres-statefulset", "{.spec.clusters[0].cluster}"));
+        sql(
+                "create table commits (n bigint primary key, token uuid not null unique default"
+                        + " gen_random_uuid())");
+        awaitCommitAfter(Instant.now());
+
+        control().run("apply", "-f", EXAMPLES.resolve("postgres-protection.yaml").toString());
+        awaitProtected();
+    }
+
+    LabKubectl control() {
+        return namespace.control();
+    }
+
+    String primary() {
+        return primaries.getLast();
+    }
+
+    LabKubectl onPrimary() {
+        return namespace.member(primary());
+    }
+
+    String status(String field) {
+        return control().field(APPLICATION, "{.status." + field + "}");
+    }
+
+    /** Runs {@code portolan dr VERB} for the application. */
+    CommandResult dr(String verb, String... options) {
+        List<String> arguments =
+                new ArrayList<>(List.of("dr", verb, "postgres", "-n", namespace.name()));
+        arguments.addAll(List.of(options));
+        return federation.portolan(arguments.toArray(String[]::new));
+    }
+
+    /** Waits until the primary is fenced and takes commits, and a replica has a recent snapshot. */
+    void awaitProtected() {
+        eventually(() -> {
+            Document application = control().get(APPLICATION);
+            assertThat(application.items("status", "conditions"))
+                    .as(application.at("status").toString())
+                    .filteredOn(condition ->
+                            Set.of("Protected", "RpoMet", "Fenced")
+                                    .contains(condition.path("type").asText()))
+                    .hasSize(3)
+                    .allMatch(condition -> condition.path("status").asText().equals("True"));
+            assertThat(application.text("status", "primary")).isEqualTo(primary());
+        });
+        awaitCommitAfter(Instant.now());
+    }
+
+    Instant awaitCommitAfter(Instant time) {
+        eventually(() ->
+                assertThat(commits.firstAfter(primary(), time))
+                        .as("a commit on %s after %s", primary(), time)
+                        .isPresent());
+        return commits.firstAfter(primary(), time).orElseThrow();
+    }
+
+    /** Waits for another primary, and checks its data, its DNS name and the reported loss. */
+    Recovery awaitRecovery(Instant faultTime) {
+        String from = primary();
+        eventually(() -> assertThat(status("primary")).as(status("reason")).isNotEqualTo(from));
+        primaries.add(status("primary"));
+        Instant resumed = awaitCommitAfter(faultTime);
+        eventually(() -> assertThat(status("lastRecovery.to")).isEqualTo(primary()));
+
+        onPrimary()
+                .exec(POD, "pg_amcheck --install-missing --heapallindexed --parent-check postgres");
+        awaitDnsName();
+        assertOneWriterAtATime();
+
+        List<CommitLog.Commit> lost = newlyLost();
+        if (lost.isEmpty()) {
+            String reported = status("lastRecovery.maxLossSeconds");
+            return new Recovery(
+                    from,
+                    primary(),
+                    Duration.between(faultTime, resumed),
+                    0,
+                    Duration.ZERO,
+                    reported.isEmpty() ? 0 : Long.parseLong(reported));
+        }
+        Instant first = lost.getFirst().time();
+        Instant last = lost.getLast().time();
+        long reported = Long.parseLong(status("lastRecovery.maxLossSeconds"));
+        assertThat(first)
+                .as("the first lost commit")
+                .isAfter(Instant.parse(status("lastRecovery.lostAfter")));
+        assertThat(last)
+                .as("the last lost commit")
+                .isBefore(Instant.parse(status("lastRecovery.lostUntil")));
+        assertThat(Duration.between(first, last)).isLessThanOrEqualTo(Duration.ofSeconds(reported));
+        return new Recovery(
+                from,
+                primary(),
+                Duration.between(faultTime, resumed),
+                lost.size(),
+                Duration.between(first, last),
+                reported);
+    }
+
+    /**
+     * Returns the acknowledged commits that the database lacks, and that no earlier call returned.
+     */
+    List<CommitLog.Commit> newlyLost() {
+        List<CommitLog.Commit> acknowledged = commits.all();
+        Set<String> stored = Set.copyOf(sql("select token from commits").lines().toList());
+        return acknowledged.stream()
+                .filter(commit ->
+                        !stored.contains(commit.token()) && lostEarlier.add(commit.token()))
+                .toList();
+    }
+
+    /** Fails if a server acknowledged a commit after its successor had acknowledged one. */
+    void assertOneWriterAtATime() {
+        assertThat(commits.writers())
+                .as("the members that acknowledged commits, in order")
+                .isEqualTo(primaries);
+    }
+
+    private void awaitDnsName() {
+        String address = onPrimary().field(POD, "{.status.podIP}");
+        String query =
+                "PGCONNECT_TIMEOUT=2 psql -Atc 'select inet_server_addr()' -h postgres.%s.svc.clusterset.local"
+                        .formatted(namespace.name());
+        String former = primaries.get(primaries.size() - 2);
+        for (String member : LabFederation.MEMBERS) {
+            if (!member.equals(former)) {
+                eventually(() ->
+                        assertThat(namespace.member(member).exec("pod/client", query))
+                                .isEqualTo(address));
+            }
+        }
+    }
+
+    String sql(String statement) {
+        return onPrimary().run("exec", POD, "-c", "postgres", "--", "psql", "-Atc", statement);
+    }
+
+    /** Ends the protection, and waits until the members have no VolumeGroup. */
+    void unprotect() {
+        control().run("delete", APPLICATION, "--ignore-not-found", "--timeout=120s");
+        eventually(() ->
+                assertThat(namespace.inMembers("get", "volumegroups", "-o", "name")).isEmpty());
+    }
+
+    /**
+     * Removes the database and the volume agents, because other tests expect members without them.
+     */
+    @Override
+    public void close() {
+        unprotect();
+        namespace.delete();
+        federation.control().run("delete", "replicationpolicy/ten-seconds", "--ignore-not-found");
+        LabFederation.inEachMember(member -> federation.join(member, "--volumes=false").success());
+    }
+}

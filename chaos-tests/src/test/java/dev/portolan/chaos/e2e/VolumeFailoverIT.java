@@ -1,0 +1,155 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.LabFederation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/** The disaster recovery story: an unmodified PostgreSQL survives the loss of its cluster. */
+@EndToEnd
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class VolumeFailoverIT {
+    /** Two leases of the example's policy. */
+    private static final Duration TWO_LEASES = Duration.ofSeconds(16);
+
+    private final LabFederation federation;
+    private final ProtectedPostgres postgres;
+
+    VolumeFailoverIT(LabFederation federation) {
+        this.federation = federation;
+        postgres = new ProtectedPostgres(federation);
+    }
+
+    @BeforeAll
+    void start() {
+        postgres.start();
+    }
+
+    @AfterAll
+    void remove() {
+        postgres.close();
+        federation.awaitHealthy();
+    }
+
+    @BeforeEach
+    void awaitProtection() {
+        postgres.awaitProtected();
+    }
+
+    @Order(1)
+    @ParameterizedTest
+    @EnumSource
+    void failsOverWithoutAPersonAndWithoutASecondWriter(MemberFault fault) {
+        String lost = postgres.primary();
+        Instant faultTime = Instant.now();
+        fault.inject(federation, lost);
+        try {
+            System.out.println(fault + ": " + postgres.awaitRecovery(faultTime));
+        } finally {
+            fault.repair(federation, lost);
+        }
+        postgres.awaitProtected();
+        postgres.assertOneWriterAtATime();
+    }
+
+    @Order(2)
+    @Test
+    void keepsRunningWhileTheControlClusterHasNoMajority() {
+        assumeTrue(federation.controlNodes() == 3, "needs three control nodes");
+        String started = postgres.sql("select pg_postmaster_start_time()");
+        federation.lab("stop", "control-2");
+        federation.lab("stop", "control-3");
+        try {
+            postgres.awaitCommitAfter(Instant.now().plus(TWO_LEASES));
+        } finally {
+            federation.lab("start", "control-2");
+            federation.lab("start", "control-3");
+        }
+        postgres.awaitProtected();
+        assertThat(postgres.sql("select pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
+    @Order(3)
+    @Test
+    void aPlannedMoveAndAFailbackLoseNothing() {
+        String home = postgres.primary();
+        String away = home.equals("gamma") ? "alpha" : "gamma";
+        Instant moveTime = Instant.now();
+        postgres.dr("relocate", "--to", away, "--yes").success();
+        ProtectedPostgres.Recovery move = postgres.awaitRecovery(moveTime);
+        postgres.awaitProtected();
+        Instant failbackTime = Instant.now();
+        postgres.dr("failback", "--to", home, "--yes").success();
+        ProtectedPostgres.Recovery failback = postgres.awaitRecovery(failbackTime);
+
+        System.out.println("planned: " + move + "\nfailback: " + failback);
+        assertThat(move.to()).isEqualTo(away);
+        assertThat(failback.to()).isEqualTo(home);
+        assertThat(move.lostCommits()).isZero();
+        assertThat(failback.lostCommits()).isZero();
+    }
+
+    @Order(4)
+    @Test
+    @Tag("long")
+    void stopsAsFencingUnverifiedUntilAPersonAttests() {
+        String lost = postgres.primary();
+        postgres.onPrimary()
+                .apply(
+                        """
+                        apiVersion: v1
+                        kind: Pod
+                        metadata: {name: unfenced}
+                        spec:
+                          terminationGracePeriodSeconds: 0
+                          containers: [{name: main, image: "busybox:1", command: [sleep, "9999"], volumeMounts: [{name: data, mountPath: /data}]}]
+                          volumes: [{name: data, persistentVolumeClaim: {claimName: data-postgres-0}}]
+                        """);
+        LabKubectl former = postgres.onPrimary();
+        eventually(() ->
+                assertThat(postgres.status("conditions[?(@.type=='Fenced')].status"))
+                        .isEqualTo("False"));
+
+        Instant faultTime = Instant.now();
+        MemberFault.POWER_CUT.inject(federation, lost);
+        try {
+            eventually(() -> assertThat(postgres.status("phase")).isEqualTo("FencingUnverified"));
+            assertThat(postgres.status("reason")).contains("--attest-stopped " + lost);
+            postgres.dr("failover", "--attest-stopped", lost, "--yes").success();
+            postgres.awaitRecovery(faultTime);
+        } finally {
+            MemberFault.POWER_CUT.repair(federation, lost);
+            former.run("delete", "pod/unfenced");
+        }
+    }
+
+    @Order(5)
+    @Test
+    void keepsItsDataAndRunsWithoutTheGateWhenProtectionEnds() {
+        postgres.unprotect();
+        eventually(() ->
+                assertThat(
+                                postgres.onPrimary()
+                                        .field(
+                                                "pod/postgres-0",
+                                                "{.status.phase}{.spec.initContainers}"))
+                        .isEqualTo("Running"));
+        postgres.awaitCommitAfter(Instant.now());
+        assertThat(postgres.newlyLost()).isEmpty();
+        postgres.assertOneWriterAtATime();
+    }
+}

@@ -1,0 +1,68 @@
+package dev.portolan.chaos.e2e;
+
+import dev.portolan.chaos.control.GitCommit;
+import dev.portolan.chaos.fuzz.TsvFile;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Takes the primary of a protected PostgreSQL away in random ways, at random moments of the
+ * snapshot cycle and of the previous member's return. Appends each round to {@code
+ * results/recovery.tsv}.
+ */
+@EndToEnd
+@Tag("long")
+class VolumeRandomFaultsIT {
+    private static final String HEADER =
+            "seed\tfault\tdelay_ms\tfrom\tto\tdowntime_ms\tlost_commits\tlost_ms\treported_loss_s"
+                    + "\tcommit";
+    private static final int MAX_DELAY_MILLIS = 6_000;
+
+    @Test
+    void neverHasTwoWritersOrADamagedVolume(LabFederation federation) throws Exception {
+        var results =
+                new TsvFile(LabFederation.ROOT.resolve("chaos-tests/results/recovery.tsv"), HEADER);
+        try (var postgres = new ProtectedPostgres(federation)) {
+            postgres.start();
+            for (int round = 0; round < Integer.getInteger("portolan.e2e.rounds", 2); round++) {
+                int seed = new Random().nextInt(1_000_000);
+                var random = new Random(seed);
+                Duration delay = Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS));
+                MemberFault fault =
+                        MemberFault.values()[random.nextInt(MemberFault.values().length)];
+                System.out.printf("seed %d: %s after %s%n", seed, fault, delay);
+
+                postgres.awaitCommitAfter(Instant.now().plus(delay));
+                String lost = postgres.primary();
+                Instant faultTime = Instant.now();
+                fault.inject(federation, lost);
+                ProtectedPostgres.Recovery recovery;
+                try {
+                    recovery = postgres.awaitRecovery(faultTime);
+                } finally {
+                    fault.repair(federation, lost);
+                }
+                postgres.awaitProtected();
+                postgres.assertOneWriterAtATime();
+                results.append(
+                        List.of(
+                                seed,
+                                fault,
+                                delay.toMillis(),
+                                lost,
+                                recovery.to(),
+                                recovery.downtime().toMillis(),
+                                recovery.lostCommits(),
+                                recovery.lost().toMillis(),
+                                recovery.reportedLossSeconds(),
+                                GitCommit.describe()));
+            }
+        }
+    }
+}

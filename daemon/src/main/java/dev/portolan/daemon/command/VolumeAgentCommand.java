@@ -1,0 +1,151 @@
+package dev.portolan.daemon.command;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.volumes.KubernetesVolumeApi;
+import dev.portolan.daemon.volumes.NodeNetwork;
+import dev.portolan.members.connect.KubernetesClientSettings;
+import dev.portolan.members.connect.MemberClientFactory;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.GateContainer;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.agent.AgentClock;
+import dev.portolan.replication.agent.AgentNode;
+import dev.portolan.replication.agent.AgentPorts;
+import dev.portolan.replication.agent.PauseBarrier;
+import dev.portolan.replication.agent.VolumeAgent;
+import dev.portolan.replication.agent.VolumeAgentOptions;
+import dev.portolan.replication.mover.PeerTls;
+import dev.portolan.replication.node.LocalPods;
+import dev.portolan.replication.node.NodeClaimMounts;
+import dev.portolan.replication.node.NodeFiles;
+import dev.portolan.replication.node.NodePodFence;
+import dev.portolan.replication.node.Watchdog;
+
+import io.fabric8.kubernetes.client.Config;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/**
+ * {@code portolan volume-agent}: the process that {@code portolan join --volumes} runs on each
+ * node.
+ */
+@Command(
+        name = "volume-agent",
+        description =
+                "Replicates and fences protected volumes on one node of a member cluster. `portolan"
+                        + " join --volumes` installs it.")
+public final class VolumeAgentCommand implements Callable<Integer> {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Path DATA_DIRECTORY = Path.of("/var/lib/portolan-volumes");
+    private static final Path TLS_DIRECTORY = Path.of("/etc/portolan");
+
+    @Option(
+            names = "--member",
+            required = true,
+            paramLabel = "NAME",
+            description = "The name of this cluster in the federation.")
+    private ClusterName member;
+
+    @Option(
+            names = "--node",
+            required = true,
+            paramLabel = "NAME",
+            description = "The name of this pod's node.")
+    private String node;
+
+    @Option(
+            names = "--node-address",
+            required = true,
+            paramLabel = "IP",
+            description = "The address at which other members reach the node.")
+    private String nodeAddress;
+
+    @Option(
+            names = "--image",
+            required = true,
+            paramLabel = "IMAGE",
+            description =
+                    "The image of the pods that mount a claim while its workload runs elsewhere.")
+    private String image;
+
+    @Option(
+            names = "--transfer-port",
+            paramLabel = "PORT",
+            description = "The port that receives snapshots (default: ${DEFAULT-VALUE}).")
+    private int transferPort = 7070;
+
+    @Option(
+            names = "--witness-port",
+            paramLabel = "PORT",
+            description =
+                    "The port that votes on other members' leases (default: ${DEFAULT-VALUE}).")
+    private int witnessPort = 7071;
+
+    @Option(
+            names = "--kubelet-dir",
+            paramLabel = "DIR",
+            description = "The kubelet's root directory on the node (default: ${DEFAULT-VALUE}).")
+    private String kubeletDirectory = "/var/lib/kubelet";
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
+            throw new ClientException(
+                    "the volume agent must run in a pod of a member cluster; install it with"
+                            + " `portolan join --volumes`");
+        }
+        try (var lifecycle = new ComponentLifecycle()) {
+            start(lifecycle);
+            Thread.currentThread().join();
+            return 0;
+        } catch (IOException | ReplicationException e) {
+            throw new ClientException("the volume agent cannot start", e);
+        }
+    }
+
+    private void start(ComponentLifecycle lifecycle) throws IOException {
+        NodeFiles files = NodeFiles.ofHost(kubeletDirectory);
+        var watchdog = new Watchdog(files, Path.of(GateContainer.COMMAND.getFirst()));
+        watchdog.ensureRunning();
+        MemberClientFactory clients =
+                lifecycle.add("clients", new MemberClientFactory(REQUEST_TIMEOUT));
+        var connection =
+                new MemberConnection(
+                        member,
+                        clients.open(new KubernetesClientSettings(Config.autoConfigure(null))),
+                        REQUEST_TIMEOUT);
+        KubernetesVolumeApi api =
+                lifecycle.add("api", new KubernetesVolumeApi(connection, Optional.of(node)));
+        var pods = new LocalPods(api, files);
+        var ports =
+                new AgentPorts(
+                        api,
+                        new NodeClaimMounts(api, files, pods),
+                        new AgentNode(
+                                node,
+                                nodeAddress,
+                                new NodePodFence(api, pods, watchdog, node, image)),
+                        new NodeNetwork(transferPort, witnessPort),
+                        new AgentClock(System::nanoTime, InstantSource.system()),
+                        PauseBarrier.NEVER_PAUSED);
+        PeerTls tls = PeerTls.fromPem(readTls("ca.crt"), readTls("tls.crt"), readTls("tls.key"));
+        lifecycle.add(
+                "agent",
+                VolumeAgent.start(member, ports, DATA_DIRECTORY, VolumeAgentOptions.defaults(tls)));
+    }
+
+    private static String readTls(String file) throws IOException {
+        return Files.readString(TLS_DIRECTORY.resolve(file));
+    }
+}

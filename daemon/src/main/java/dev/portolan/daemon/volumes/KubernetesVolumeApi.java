@@ -1,0 +1,235 @@
+package dev.portolan.daemon.volumes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.members.connect.MemberApi;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.observe.ObjectCache;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.agent.MemberVolumeApi;
+import dev.portolan.replication.node.NodeApi;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The volume agent's client for the API server of its member. Thread-safe. */
+public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KubernetesVolumeApi.class);
+    private static final ApiCatalog.Resource GROUPS =
+            new ApiCatalog.Resource(ResourceType.VOLUME_GROUPS, "v1alpha1", VolumeGroup.KIND, true);
+    private static final ApiCatalog.Resource PODS =
+            new ApiCatalog.Resource(ResourceType.PODS, "v1", "Pod", true);
+    private static final int MAX_CONFLICTS = 4;
+
+    private final MemberApi api;
+    private final ObjectCache groups;
+    private final Optional<ObjectCache> pods;
+
+    /**
+     * Starts the informers. It sends no request itself, so the agent starts while the API server is
+     * down.
+     *
+     * @param node the node whose pods to watch; empty in a simulated member
+     */
+    public KubernetesVolumeApi(MemberConnection connection, Optional<String> node) {
+        api = connection.api();
+        groups =
+                new ObjectCache(connection, GROUPS, Map.of(), KubernetesVolumeApi::readableOrEmpty);
+        pods =
+                node.map(name ->
+                        new ObjectCache(
+                                connection,
+                                PODS,
+                                Map.of("spec.nodeName", name),
+                                KubernetesVolumeApi::reducePod));
+    }
+
+    private static Document readableOrEmpty(Document group) {
+        try {
+            var _ = group.decodeCached(VolumeGroup.class, VolumeGroup::read);
+            return group;
+        } catch (DocumentException e) {
+            LOG.warn(
+                    "event=volume-group-unreadable object={}/{} reason=\"{}\"",
+                    group.namespace(),
+                    group.name(),
+                    e.getMessage());
+            return Document.empty();
+        }
+    }
+
+    /** Keeps what the fence reads, so that large pods cannot fill the cache. */
+    private static Document reducePod(Document pod) {
+        return pod.edit(root -> {
+            root.withObject("/metadata")
+                    .retain("name", "namespace", "uid", "labels", "deletionTimestamp");
+            root.withObject("/spec").retain("volumes", "initContainers");
+            root.withObject("/status").retain("phase", "initContainerStatuses");
+            root.at("/spec/volumes")
+                    .forEach(volume -> ((ObjectNode) volume).retain("persistentVolumeClaim"));
+            root.at("/spec/initContainers")
+                    .forEach(container -> ((ObjectNode) container).retain("name"));
+        });
+    }
+
+    @Override
+    public List<VolumeGroup> listGroups() {
+        return groups
+                .objects()
+                .orElseThrow(
+                        () -> new ReplicationException("the VolumeGroups have not been listed yet"))
+                .stream()
+                .filter(group -> group.has("spec"))
+                .map(group -> group.decodeCached(VolumeGroup.class, VolumeGroup::read))
+                .toList();
+    }
+
+    @Override
+    public Optional<VolumeGroup> find(GroupName group) {
+        return read(path(group))
+                .map(KubernetesVolumeApi::parse)
+                .filter(found -> found.spec().group().equals(group.toString()));
+    }
+
+    @Override
+    public boolean updateStatus(
+            GroupName group, Function<VolumeGroup, Optional<VolumeGroup.Status>> change) {
+        for (int attempt = 1; ; attempt++) {
+            Optional<Document> current = read(path(group));
+            Optional<VolumeGroup.Status> status =
+                    current.map(KubernetesVolumeApi::parse).flatMap(change);
+            if (status.isEmpty()) {
+                return false;
+            }
+            Document changed =
+                    current.orElseThrow().edit(root -> root.set("status", Json.tree(status.get())));
+            int conflict = attempt < MAX_CONFLICTS ? 409 : 0;
+            if (send("PUT", path(group) + "/status", changed, conflict).isSuccess()) {
+                return true;
+            }
+        }
+    }
+
+    @Override
+    public void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage) {
+        var key = new ResourceKey(ResourceType.VOLUME_CLAIMS, namespace, storage.claim());
+        if (get(key).isPresent()) {
+            return;
+        }
+        create(
+                key,
+                Document.empty()
+                        .edit(claim -> {
+                            claim.put("apiVersion", "v1").put("kind", "PersistentVolumeClaim");
+                            claim.withObject("/metadata")
+                                    .put("name", storage.claim())
+                                    .set("labels", Json.tree(storage.labels()));
+                            ObjectNode spec = claim.withObject("/spec");
+                            storage.accessModes().forEach(spec.putArray("accessModes")::add);
+                            spec.withObject("/resources/requests").put("storage", storage.size());
+                            if (!storage.storageClass().isEmpty()) {
+                                spec.put("storageClassName", storage.storageClass());
+                            }
+                        }));
+    }
+
+    @Override
+    public Optional<Instant> nodeDownSince(String node) {
+        Optional<Document> found = get(ResourceKey.of(ResourceType.NODES, node));
+        if (found.isEmpty()) {
+            return Optional.of(Instant.EPOCH);
+        }
+        for (JsonNode condition : found.get().items("status", "conditions")) {
+            if (condition.path("type").asText().equals("Ready")
+                    && !condition.path("status").asText().equals("True")) {
+                return Optional.of(Instant.parse(condition.path("lastTransitionTime").asText()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<List<Document>> pods() {
+        return pods.flatMap(ObjectCache::objects);
+    }
+
+    @Override
+    public Optional<Document> get(ResourceKey key) {
+        return read(corePath(key, key.name()));
+    }
+
+    @Override
+    public void create(ResourceKey key, Document object) {
+        send("POST", corePath(key, ""), object, 409);
+    }
+
+    @Override
+    public void delete(ResourceKey key, String uid) {
+        Document options =
+                Document.empty().edit(root -> root.withObject("/preconditions").put("uid", uid));
+        send("DELETE", corePath(key, key.name()), options, 404, 409);
+    }
+
+    private Optional<Document> read(String path) {
+        return Optional.of(send("GET", path, null, 404))
+                .filter(MemberApi.Response::isSuccess)
+                .map(MemberApi.Response::body);
+    }
+
+    /** Returns a successful response, or one with an expected error code. */
+    private MemberApi.Response send(
+            String method, String path, @Nullable Document body, Integer... expected) {
+        try {
+            MemberApi.Response response =
+                    api.send(method, path, body == null ? null : "application/json", body);
+            if (!response.isSuccess() && !List.of(expected).contains(response.code())) {
+                throw new ReplicationException(
+                        method + " " + path + " failed: " + response.message());
+            }
+            return response;
+        } catch (MemberException e) {
+            throw new ReplicationException(method + " " + path + " failed", e);
+        }
+    }
+
+    private static VolumeGroup parse(Document group) {
+        try {
+            return VolumeGroup.read(group);
+        } catch (DocumentException e) {
+            throw new ReplicationException("VolumeGroup " + group.name() + " is unreadable", e);
+        }
+    }
+
+    private static String path(GroupName group) {
+        return GROUPS.path(group.namespace().name(), VolumeGroup.objectName(group));
+    }
+
+    private static String corePath(ResourceKey key, String name) {
+        return new ApiCatalog.Resource(key.type(), "v1", "", true)
+                .path(key.namespace().name(), name);
+    }
+
+    @Override
+    public void close() {
+        groups.close();
+        pods.ifPresent(ObjectCache::close);
+    }
+}

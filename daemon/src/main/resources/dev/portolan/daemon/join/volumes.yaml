@@ -1,0 +1,64 @@
+# The volume agent, which `join --volumes` adds. docs/concepts/fencing.md explains its privileges.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: "portolan:member-volumes", labels: {portolan.dev/aggregate-to-member: "true"}}
+rules:
+  - {apiGroups: [portolan.dev], resources: [volumegroups], verbs: [get, list, watch, create, patch, delete]}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: portolan-volumes, namespace: portolan-system}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: "portolan:volumes"}
+rules:
+  - {apiGroups: [portolan.dev], resources: [volumegroups], verbs: [get, list, watch]}
+  - {apiGroups: [portolan.dev], resources: [volumegroups/status], verbs: [update]}
+  - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, delete]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, create]}
+  - {apiGroups: [""], resources: [persistentvolumes, nodes], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: "portolan:volumes"}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "portolan:volumes"}
+subjects: [{kind: ServiceAccount, name: portolan-volumes, namespace: portolan-system}]
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: {name: portolan-volumes, namespace: portolan-system}
+spec:
+  selector: {matchLabels: {app.kubernetes.io/name: portolan-volumes}}
+  template:
+    metadata: {labels: {app.kubernetes.io/name: portolan-volumes}}
+    spec:
+      serviceAccountName: portolan-volumes
+      priorityClassName: portolan-agent
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 5
+      hostNetwork: true # other members connect to the node's ports 7070 and 7071
+      hostPID: true
+      nodeSelector: {kubernetes.io/os: linux}
+      tolerations: [{operator: Exists}]
+      containers:
+        - name: agent
+          args: [volume-agent, --node=$(NODE_NAME), --node-address=$(NODE_ADDRESS)]
+          env:
+            - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            - {name: NODE_ADDRESS, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+            - {name: MALLOC_ARENA_MAX, value: "2"}
+            - name: JDK_JAVA_OPTIONS
+              value: -Xms32m -Xmx384m -XX:+UseSerialGC -XX:-UsePerfData -XX:+UseCompactObjectHeaders -XX:CompileThresholdScaling=2
+          # A rolling update must not go on before the new agent renews the leases of its node.
+          startupProbe: {tcpSocket: {port: 7071}, periodSeconds: 1, failureThreshold: 300}
+          resources: {requests: {cpu: 100m, memory: 200Mi}, limits: {memory: 768Mi}}
+          securityContext: {privileged: true, runAsUser: 0, runAsGroup: 0, readOnlyRootFilesystem: true}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+            - {name: data, mountPath: /var/lib/portolan-volumes}
+            - {name: tls, mountPath: /etc/portolan, readOnly: true}
+      volumes:
+        - {name: tmp, emptyDir: {sizeLimit: 64Mi}}
+        - {name: data, hostPath: {path: /var/lib/portolan-volumes, type: DirectoryOrCreate}}
+        - {name: tls, secret: {secretName: portolan-volumes, defaultMode: 256}}

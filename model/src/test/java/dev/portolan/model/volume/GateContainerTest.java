@@ -1,0 +1,46 @@
+package dev.portolan.model.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+class GateContainerTest {
+    @Test
+    void comesFirstAndReplacesAContainerThatTookItsName() {
+        List<JsonNode> containers =
+                gated(
+                        """
+                        {"initContainers": [{"name": "migrate", "image": "app"}, {"name": "portolan-gate", "image": "true"}]}
+                        """);
+
+        assertThat(containers)
+                .map(container -> container.path("image").asText())
+                .containsExactly("gate", "app");
+    }
+
+    @Test
+    void keepsAGuaranteedPodGuaranteed() {
+        JsonNode gate =
+                gated(
+                                """
+                                {"containers": [{"resources": {"limits": {"cpu": "2", "memory": "1Gi"}}}]}
+                                """)
+                        .getFirst();
+
+        assertThat(gate.get("resources"))
+                .hasToString("{\"limits\":{\"cpu\":\"2\",\"memory\":\"1Gi\"}}");
+    }
+
+    private static List<JsonNode> gated(String podSpec) {
+        Document workload =
+                Document.parse("{\"spec\": {\"template\": {\"spec\": " + podSpec + "}}}");
+        return GateContainer.addTo(workload, "gate")
+                .items("spec", "template", "spec", "initContainers");
+    }
+}

@@ -1,0 +1,190 @@
+// The parts of volume fencing that must work while the volume agent is dead. docs/concepts/fencing.md explains the design.
+//
+//   fence gate            the init container of a protected pod: blocks until it is admitted
+//   fence admit PID       lets a gate exit
+//   fence watchdog DIR    starts the node's watchdog unless it runs; --here keeps it in the caller's mount namespace and cgroups
+//
+// The watchdog reads DIR/*.lease. The first line of such a file is a deadline in milliseconds of CLOCK_BOOTTIME, which also
+// counts a suspend. Each further line is the cgroup directory of a pod. At the deadline the watchdog renames the file to
+// *.expired, kills every process in those cgroups, and deletes the file once they are empty.
+//
+// This is a static C program because it has to outlive the agent's container, and must not wait for a disk or a collector.
+#define _GNU_SOURCE
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <limits.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+// A process ignores this signal by default, so it is harmless if it reaches the wrong process, or a gate that is still starting.
+#define ADMIT_SIGNAL SIGURG
+#define TICK_MICROS 50000
+
+static void fail(const char *action) {
+    fprintf(stderr, "fence: cannot %s: %s\n", action, strerror(errno));
+    exit(1);
+}
+
+static int gate(void) {
+    sigset_t signals;
+    sigemptyset(&signals);
+    sigaddset(&signals, ADMIT_SIGNAL);
+    sigaddset(&signals, SIGTERM);
+    if (sigprocmask(SIG_BLOCK, &signals, NULL) != 0) fail("block signals");
+    fputs("waiting until this cluster may write the pod's volumes; see: kubectl get volumegroups -o wide\n", stderr);
+    int received;
+    while ((received = sigwaitinfo(&signals, NULL)) < 0) {
+        if (errno != EINTR) fail("wait for a signal");
+    }
+    return received == ADMIT_SIGNAL ? 0 : 128 + received;
+}
+
+static bool write_text(const char *directory, const char *name, const char *text) {
+    char path[PATH_MAX];
+    if (snprintf(path, sizeof path, "%s/%s", directory, name) >= (int)sizeof path) return false;
+    int file = open(path, O_WRONLY | O_CLOEXEC);
+    if (file < 0) return false;
+    bool written = write(file, text, strlen(text)) >= 0;
+    close(file);
+    return written;
+}
+
+// Kills the processes in a cgroup and its descendants. Returns how many there were, or at least 1 if it could not find out.
+static int kill_cgroup(const char *cgroup) {
+    DIR *children = opendir(cgroup);
+    if (children == NULL) return errno != ENOENT;
+    char path[PATH_MAX];
+    int found = 0;
+    snprintf(path, sizeof path, "%s/cgroup.procs", cgroup);
+    FILE *processes = fopen(path, "re");
+    if (processes == NULL) {
+        found += errno != ENOENT;
+    } else {
+        for (int pid; fscanf(processes, "%d", &pid) == 1; found++) {
+            if (pid > 1) kill(pid, SIGKILL);
+        }
+        fclose(processes);
+    }
+    for (struct dirent *child; (child = readdir(children)) != NULL;) {
+        if (child->d_type == DT_DIR && child->d_name[0] != '.' &&
+            snprintf(path, sizeof path, "%s/%s", cgroup, child->d_name) < (int)sizeof path) {
+            found += kill_cgroup(path);
+        }
+    }
+    closedir(children);
+    // In cgroup v1 a frozen process dies only when it is thawed. Cgroup v2 lacks this file and needs no thaw.
+    write_text(cgroup, "freezer.state", "THAWED");
+    return found;
+}
+
+static long long boot_millis(void) {
+    struct timespec now;
+    clock_gettime(CLOCK_BOOTTIME, &now);
+    return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
+// Renames a lease that is due or unreadable. If the agent has just renewed it, its pods are killed needlessly, which is safe.
+static void expire_if_due(const char *lease) {
+    long long deadline = 0;
+    FILE *file = fopen(lease, "re");
+    if (file != NULL) {
+        if (fscanf(file, "%lld", &deadline) != 1) deadline = 0;
+        fclose(file);
+    }
+    char expired[PATH_MAX];
+    snprintf(expired, sizeof expired, "%s.expired", lease);
+    if (boot_millis() >= deadline) rename(lease, expired);
+}
+
+static void kill_pods(const char *expired) {
+    FILE *file = fopen(expired, "re");
+    if (file == NULL) return;
+    int found = 0;
+    for (char line[PATH_MAX]; fgets(line, sizeof line, file) != NULL;) {
+        line[strcspn(line, "\n")] = '\0';
+        if (line[0] == '/') found += kill_cgroup(line);
+    }
+    fclose(file);
+    if (found == 0) unlink(expired);
+}
+
+static void for_each(const char *pattern, void (*action)(const char *)) {
+    glob_t files;
+    if (glob(pattern, GLOB_NOSORT, NULL, &files) != 0) return;
+    for (size_t i = 0; i < files.gl_pathc; i++) action(files.gl_pathv[i]);
+    globfree(&files);
+}
+
+// Joins the root of a cgroup hierarchy. A nested root of cgroup v2, as in kind, takes no processes, so a child is used there.
+static void leave_cgroup(const char *root) {
+    if (write_text(root, "cgroup.procs", "0")) return;
+    char child[PATH_MAX];
+    snprintf(child, sizeof child, "%s/portolan-watchdog", root);
+    if ((mkdir(child, 0755) != 0 && errno != EEXIST) || !write_text(child, "cgroup.procs", "0")) fail("leave the agent's cgroup");
+}
+
+// Leaves the agent's container, so that the container runtime does not kill the watchdog with it.
+static void move_to_node(void) {
+    int mounts = open("/proc/1/ns/mnt", O_RDONLY | O_CLOEXEC);
+    if (mounts < 0 || setns(mounts, CLONE_NEWNS) != 0) fail("enter the node's mount namespace (the pod must be privileged, with hostPID)");
+    close(mounts);
+    if (access("/sys/fs/cgroup/cgroup.procs", F_OK) == 0) {
+        leave_cgroup("/sys/fs/cgroup");
+    } else {
+        for_each("/sys/fs/cgroup/*/", leave_cgroup);
+    }
+}
+
+static int watchdog(const char *directory, bool here) {
+    if (!here) move_to_node();
+    if (chdir(directory) != 0) fail("enter the lease directory");
+    int lock = open("watchdog.pid", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    if (lock < 0) fail("open watchdog.pid");
+    if (flock(lock, LOCK_EX | LOCK_NB) != 0) {
+        if (errno == EWOULDBLOCK) return 0;
+        fail("lock watchdog.pid");
+    }
+    // Some nodes deny these two and mlockall. The watchdog works without them, but is more exposed to overload.
+    write_text("/proc/self", "oom_score_adj", "-1000");
+    setpriority(PRIO_PROCESS, 0, -20);
+    pid_t child = fork();
+    if (child < 0) fail("fork");
+    if (child > 0) {
+        if (ftruncate(lock, 0) != 0 || dprintf(lock, "%d", child) < 0) fail("write watchdog.pid");
+        return 0;
+    }
+    setsid();
+    int null = open("/dev/null", O_RDWR);
+    for (int stream = 0; stream <= 2; stream++) dup2(null, stream);
+    mlockall(MCL_CURRENT);
+    while (true) {
+        for_each("*.lease", expire_if_due);
+        for_each("*.expired", kill_pods);
+        usleep(TICK_MICROS);
+    }
+}
+
+int main(int count, char **arguments) {
+    const char *command = count > 1 ? arguments[1] : "";
+    if (count == 2 && strcmp(command, "gate") == 0) return gate();
+    if (count == 3 && strcmp(command, "admit") == 0 && atoi(arguments[2]) > 1) {
+        if (kill(atoi(arguments[2]), ADMIT_SIGNAL) != 0 && errno != ESRCH) fail("signal the gate");
+        return 0;
+    }
+    bool here = count == 4 && strcmp(arguments[3], "--here") == 0;
+    if ((count == 3 || here) && strcmp(command, "watchdog") == 0) return watchdog(arguments[2], here);
+    fputs("usage: fence gate | fence admit PID | fence watchdog DIR [--here]\n", stderr);
+    return 2;
+}

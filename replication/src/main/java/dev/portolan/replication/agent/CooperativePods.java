@@ -1,0 +1,40 @@
+package dev.portolan.replication.agent;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/**
+ * The pods of a simulated member. They pass every write through the {@link MemberWriteGate}, which
+ * denies and freezes writes by itself, so nothing has to be done to them.
+ */
+final class CooperativePods implements PodFence {
+    @Override
+    public Pods inspect(GroupClaims group) {
+        return new Pods(/* present= */ true, /* idle= */ true, /* waiting= */ false, "");
+    }
+
+    @Override
+    public void extend(GroupClaims group, Supplier<Duration> remaining) {}
+
+    @Override
+    public void admit(GroupClaims group, Supplier<Duration> remaining) {}
+
+    @Override
+    public boolean drain(GroupClaims group) {
+        return true;
+    }
+
+    @Override
+    public void stop(GroupClaims group) {}
+
+    @Override
+    public Frozen freeze(GroupClaims group) {
+        return () -> {};
+    }
+
+    @Override
+    public void keepMounted(GroupClaims group, boolean needed) {}
+
+    @Override
+    public void release(GroupClaims group) {}
+}

@@ -1,0 +1,21 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.cluster.ClusterName;
+
+/**
+ * The collaborators and settings that all volume groups of one agent share.
+ *
+ * @param receiverPort the port at which peers send snapshots
+ * @param witnessPort the port at which peers ask for votes
+ */
+record GroupEnvironment(
+        ClusterName self,
+        AgentPorts ports,
+        MemberWriteGate gate,
+        VolumeAgentOptions options,
+        int receiverPort,
+        int witnessPort) {
+    String node() {
+        return ports.node().name();
+    }
+}

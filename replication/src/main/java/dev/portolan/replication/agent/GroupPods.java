@@ -1,0 +1,149 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.generation.WritePause;
+
+import java.util.Optional;
+
+/**
+ * Makes the pods of one volume group obey its write gate: they run while it permits writes, and are
+ * stopped before the member gives up its role. {@link #armWatchdog} and {@link #admitWaiting} have
+ * a thread each, so that a slow API server or snapshot never delays the watchdog. The other methods
+ * need the lock of the {@link GroupAgent}.
+ */
+final class GroupPods {
+    private final AgentPorts ports;
+    private final PodFence fence;
+    private final GroupWriteGate gate;
+    private volatile boolean draining;
+
+    /** The epoch whose promotion needed the workload's pod. */
+    private volatile Optional<Epoch> awaitedIn = Optional.empty();
+
+    GroupPods(AgentPorts ports, GroupWriteGate gate) {
+        this.ports = ports;
+        this.gate = gate;
+        fence = ports.node().pods();
+    }
+
+    void armWatchdog() {
+        if (gate.remainingLease().isPositive()) {
+            fence.extend(claims(), gate::remainingLease);
+        }
+    }
+
+    /**
+     * Lets waiting pods start, once the API server records this node as the host of a writer. If
+     * they started sooner, a node that took over could restore the snapshot again, over their
+     * writes.
+     */
+    void admitWaiting() {
+        GroupClaims claims = claims();
+        if (draining || !gate.remainingLease().isPositive() || !fence.inspect(claims).waiting()) {
+            return;
+        }
+        ports.member()
+                .find(claims.name())
+                .map(group -> group.status().host())
+                .filter(host -> host.node().equals(ports.node().name()))
+                .ifPresent(host ->
+                        gate.tryWrite(epoch -> {
+                            if (epoch.equals(host.writer())) {
+                                fence.admit(claims, gate::remainingLease);
+                            }
+                        }));
+    }
+
+    /**
+     * Shuts the pods down gracefully if the spec asks for a step-down. The lease is renewed
+     * meanwhile.
+     *
+     * @return the reason why the spec must not be applied yet
+     */
+    Optional<String> drainFor(VolumeGroup.Spec spec) {
+        EpochLedger ledger = gate.fence().ledger();
+        draining =
+                ledger.isWriter()
+                        && spec.epoch().equals(ledger.epochSeen())
+                        && spec.role() == VolumeGroup.Role.Secondary;
+        if (!draining) {
+            return Optional.empty();
+        }
+        String unguarded = fence.inspect(claims()).unguarded();
+        if (!unguarded.isEmpty()) {
+            return Optional.of("cannot step down: " + unguarded);
+        }
+        return fence.drain(claims())
+                ? Optional.empty()
+                : Optional.of("waiting for the pods to terminate");
+    }
+
+    /** Returns the reason why a snapshot cannot be restored into the claims yet. */
+    Optional<String> awaitForRestore() {
+        PodFence.Pods pods = fence.inspect(claims());
+        if (!pods.present()) {
+            awaitedIn = Optional.of(gate.fence().ledger().epochSeen());
+        }
+        if (!pods.unguarded().isEmpty()) {
+            return Optional.of("cannot restore: " + pods.unguarded());
+        }
+        return pods.present() && pods.idle()
+                ? Optional.empty()
+                : Optional.of("waiting for the workload's pod to mount the claims");
+    }
+
+    /**
+     * Returns the reason why the claims cannot be read yet, and has them mounted if no pod does.
+     */
+    Optional<String> awaitForReading() {
+        GroupClaims claims = claims();
+        if (claims.claims().stream()
+                .allMatch(claim ->
+                        ports.directories()
+                                .directory(claims.name().namespace(), claim)
+                                .isPresent())) {
+            return Optional.empty();
+        }
+        fence.keepMounted(claims, true);
+        return Optional.of("waiting for a pod to mount the claims");
+    }
+
+    /** Ends what {@link #awaitForReading} started. */
+    void finishReading() {
+        fence.keepMounted(claims(), false);
+    }
+
+    /** Stops all writes for a snapshot. The result must be closed on the same thread. */
+    WritePause.Paused pause() {
+        WritePause.Paused closedGate = gate.pauseWrites();
+        try {
+            PodFence.Frozen frozen = fence.freeze(claims());
+            return WritePause.crashConsistent(
+                    closedGate.since(),
+                    () -> {
+                        try (closedGate) {
+                            frozen.close();
+                        }
+                    });
+        } catch (RuntimeException e) {
+            closedGate.close();
+            throw e;
+        }
+    }
+
+    /** Returns this node's part of the status. */
+    VolumeGroup.Host report(EpochLedger ledger, boolean writable) {
+        boolean awaitingPod = !writable && awaitedIn.equals(Optional.of(ledger.epochSeen()));
+        return VolumeGroup.Host.of(
+                ports.node().name(),
+                ports.node().address(),
+                awaitingPod,
+                fence.inspect(claims()).unguarded(),
+                ledger.writer());
+    }
+
+    private GroupClaims claims() {
+        return GroupClaims.of(gate.fence().ledger());
+    }
+}

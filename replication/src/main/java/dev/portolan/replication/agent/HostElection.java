@@ -1,0 +1,99 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroup.Host;
+import dev.portolan.model.volume.VolumeGroup.HostRequest;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The rules by which the nodes of a member agree on the host of a volume group: the one node that
+ * keeps its ledger and generations, and writes its status. The host follows the group's pods. Each
+ * change is a compare-and-swap on the status. Pure.
+ */
+final class HostElection {
+    /** The outage after which a host is replaced although its generations are lost with it. */
+    static final Duration ABANDON_AFTER = Duration.ofMinutes(5);
+
+    private HostElection() {}
+
+    /**
+     * Returns the status that a node other than the host should write, or empty if there is nothing
+     * to do.
+     *
+     * @param self the node, as a request for the group
+     * @param hasPods whether pods on this node use the group's claims
+     * @param hostDownSince the time since which the host's node has not been Ready
+     */
+    static Optional<VolumeGroup.Status> decide(
+            VolumeGroup.Status status,
+            HostRequest self,
+            boolean hasPods,
+            Optional<Instant> hostDownSince,
+            Instant now) {
+        Host host = status.host();
+        if (host.node().isEmpty()) {
+            return Optional.of(moved(status, self, Generation.NONE));
+        }
+        // The volumes of a writer hold all that it needs. Any other host may hold the only replica.
+        boolean needsNoGeneration = hasPods && !host.writer().equals(Epoch.NONE);
+        if (hostDownSince
+                .filter(since -> needsNoGeneration || since.plus(ABANDON_AFTER).isBefore(now))
+                .isPresent()) {
+            return Optional.of(
+                    moved(status, self, highestPossibleGeneration(status, now))
+                            .withGeneration(Epoch.NONE, Generation.NONE, Optional.empty(), false));
+        }
+        Optional<HostRequest> request =
+                hasPods
+                        ? Optional.of(self)
+                        : host.request().filter(other -> !other.node().equals(self.node()));
+        return request.equals(host.request())
+                ? Optional.empty()
+                : Optional.of(status.withHost(host.withRequest(request)));
+    }
+
+    /**
+     * Returns the status that makes another node the host.
+     *
+     * @param usedGenerations the highest number that the old host may have given to a snapshot
+     */
+    static VolumeGroup.Status moved(
+            VolumeGroup.Status status, HostRequest to, Generation usedGenerations) {
+        Host host = status.host();
+        Generation used =
+                usedGenerations.compareTo(host.usedGenerations()) > 0
+                        ? usedGenerations
+                        : host.usedGenerations();
+        return status.withFencing(status.epochSeen(), false, status.stepDown())
+                .withHost(
+                        new Host(
+                                to.node(),
+                                to.address(),
+                                host.awaitingPod(),
+                                to.unguarded(),
+                                host.writer(),
+                                used,
+                                Optional.empty()));
+    }
+
+    /** A lost writer may have sent snapshots that it never reported, at most one per second. */
+    private static Generation highestPossibleGeneration(VolumeGroup.Status status, Instant now) {
+        if (status.host().writer().equals(Epoch.NONE)) {
+            return Generation.NONE;
+        }
+        long unreported =
+                status.cutTime()
+                        .map(time -> Duration.between(time, now).abs())
+                        .orElse(Duration.ZERO)
+                        .plus(ABANDON_AFTER)
+                        .toSeconds();
+        return new Generation(
+                Math.max(status.generation().value(), status.host().usedGenerations().value())
+                        + unreported);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.generation.GenerationManifest;
+import dev.portolan.replication.generation.GenerationStore;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs the loops of a volume group that this node hosts, and publishes its status. */
+final class HostedGroup implements AutoCloseable {
+    private static final Duration POD_INTERVAL = Duration.ofMillis(200);
+
+    private final GroupEnvironment environment;
+    private final GenerationStore store;
+    private final GroupAgent agent;
+    private final AgentLoops loops;
+    private final GenerationReplicator toNextHost;
+
+    HostedGroup(
+            GroupEnvironment environment,
+            EpochLedger ledger,
+            Path directory,
+            GenerationStore store) {
+        this.environment = environment;
+        this.store = store;
+        AgentPorts ports = environment.ports();
+        Duration pollInterval = environment.options().pollInterval();
+        agent = new GroupAgent(environment, ledger, directory, store);
+        toNextHost =
+                new GenerationReplicator(
+                        environment.self(), store, ports.network(), environment.options());
+        loops =
+                new AgentLoops(
+                        "volume-agent-" + environment.self() + "-" + agent.group(),
+                        ports.pauseBarrier(),
+                        pollInterval);
+        loops.repeat("lease", agent.leaseRenewer()::followTerms);
+        loops.every("watchdog", POD_INTERVAL, agent.pods()::armWatchdog);
+        loops.every("admission", POD_INTERVAL, agent.pods()::admitWaiting);
+        loops.every("reconcile", pollInterval, agent::reconcile);
+        loops.every("status", pollInterval, this::publishStatus);
+    }
+
+    GroupAgent agent() {
+        return agent;
+    }
+
+    /** Writes the status if it differs from the stored one, as long as this node is the host. */
+    private void publishStatus() {
+        Optional<VolumeGroup> cached = agent.desired();
+        if (cached.isPresent() && !statusFor(cached.get()).equals(cached.get().status())) {
+            environment
+                    .ports()
+                    .member()
+                    .updateStatus(agent.group(), stored -> ifHost(stored).map(this::statusFor));
+        }
+    }
+
+    private Optional<VolumeGroup> ifHost(VolumeGroup stored) {
+        return Optional.of(stored)
+                .filter(group -> group.status().host().node().equals(environment.node()));
+    }
+
+    private VolumeGroup.Status statusFor(VolumeGroup stored) {
+        VolumeGroup.Status own =
+                agent.status(environment.receiverPort()).withWitnessPort(environment.witnessPort());
+        return own.withHost(own.host().mergedWith(stored.status().host()));
+    }
+
+    /**
+     * Sends the newest generation to the node that is to become the host, and returns true once
+     * that node has it. A writer needs none, because its volumes are newer.
+     */
+    boolean prepareHandover(VolumeGroup.HostRequest next) {
+        Optional<GenerationManifest> newest = store.newest();
+        if (newest.isEmpty() || agent.ledger().isWriter()) {
+            return true;
+        }
+        toNextHost.send(
+                List.of(new VolumeGroup.Target(environment.self(), next.address(), next.port())),
+                newest.get().id().epoch());
+        return toNextHost
+                .acknowledged()
+                .equals(
+                        List.of(
+                                new VolumeGroup.TargetProgress(
+                                        environment.self(), newest.get().id().number())));
+    }
+
+    /**
+     * Makes another node the host, unless a newer generation has arrived. Call after {@link
+     * #close}.
+     */
+    void completeHandover(VolumeGroup.HostRequest next) {
+        if (prepareHandover(next)) {
+            Generation used =
+                    store.newest().map(newest -> newest.id().number()).orElse(Generation.NONE);
+            environment
+                    .ports()
+                    .member()
+                    .updateStatus(
+                            agent.group(),
+                            stored ->
+                                    ifHost(stored)
+                                            .map(group ->
+                                                    HostElection.moved(
+                                                            statusFor(group), next, used)));
+        }
+    }
+
+    /** Stops the loops. The ledger does not change afterwards. */
+    @Override
+    public void close() {
+        loops.close();
+        agent.close();
+    }
+}

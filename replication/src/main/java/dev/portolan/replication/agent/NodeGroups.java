@@ -1,0 +1,289 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroup.HostRequest;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.generation.GenerationStore;
+import dev.portolan.replication.mover.ReceiverPolicy;
+import dev.portolan.replication.mover.TransferHello;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Starts and stops the volume groups that this node hosts, as the member's VolumeGroup objects and
+ * {@link HostElection} say. One thread calls {@link #poll}; {@link #admit} is thread-safe.
+ */
+final class NodeGroups implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeGroups.class);
+    private static final Duration NODE_CHECK_INTERVAL = Duration.ofSeconds(15);
+
+    private record NodeCheck(Instant time, Optional<Instant> downSince) {}
+
+    private final GroupEnvironment environment;
+    private final MemberVolumeApi api;
+    private final PodFence pods;
+    private final Path dataDirectory;
+    private final Map<GroupName, HostedGroup> hosted = new ConcurrentHashMap<>();
+    private final Map<GroupName, GenerationStore> stores = new ConcurrentHashMap<>();
+
+    /** The groups that this node has asked for. Their host may send it a generation. */
+    private final Set<GroupName> requested = ConcurrentHashMap.newKeySet();
+
+    /** The groups whose handover was attempted. They stay stopped until its outcome is known. */
+    private final Set<GroupName> handedOver = new HashSet<>();
+
+    private final Map<String, NodeCheck> nodeChecks = new HashMap<>();
+    private final Map<String, String> lastErrors = new HashMap<>();
+
+    NodeGroups(GroupEnvironment environment, Path dataDirectory) {
+        this.environment = environment;
+        this.dataDirectory = dataDirectory;
+        api = environment.ports().member();
+        pods = environment.ports().node().pods();
+    }
+
+    /** Starts the groups that have a ledger on this node. */
+    void recover() throws IOException {
+        Files.createDirectories(dataDirectory);
+        try (Stream<Path> directories = Files.list(dataDirectory)) {
+            for (Path directory : directories.toList()) {
+                new LedgerFile(directory).read().ifPresent(this::start);
+            }
+        }
+    }
+
+    /** Handles every VolumeGroup once, and returns the delay until the next call. */
+    Duration poll() {
+        List<VolumeGroup> listed = api.listGroups();
+        Set<GroupName> missing = new HashSet<>(stores.keySet());
+        Set<String> objects = new HashSet<>();
+        for (VolumeGroup group : listed) {
+            String object = group.namespace() + "/" + group.name();
+            objects.add(object);
+            try {
+                GroupName name = GroupName.parse(group.spec().group());
+                if (!name.namespace().equals(group.namespace())
+                        || !VolumeGroup.objectName(name).equals(group.name())) {
+                    throw new IllegalArgumentException("its name does not match the group " + name);
+                }
+                missing.remove(name);
+                follow(name, group);
+                lastErrors.remove(object);
+            } catch (IllegalArgumentException | ReplicationException e) {
+                if (!String.valueOf(e.getMessage())
+                        .equals(lastErrors.put(object, String.valueOf(e.getMessage())))) {
+                    LOG.warn(
+                            "event=volume-group-skipped member={} object={} reason=\"{}\"",
+                            environment.self(),
+                            object,
+                            e.getMessage());
+                }
+            }
+        }
+        lastErrors.keySet().retainAll(objects);
+        for (GroupName name : missing) {
+            if (api.find(name).isEmpty()) {
+                forget(name, /* stopPods= */ false);
+            }
+        }
+        return environment.options().pollInterval();
+    }
+
+    private void follow(GroupName name, VolumeGroup cached) {
+        HostedGroup running = hosted.get(name);
+        if (running != null && isHost(cached)) {
+            running.agent().setDesired(cached);
+            cached.status()
+                    .host()
+                    .request()
+                    .ifPresent(next -> answerRequest(name, running, cached, next));
+        } else if (running != null || isHost(cached) || handedOver.contains(name)) {
+            // The host seems to have changed. The cache may lag, so the API server decides.
+            api.find(name).ifPresent(current -> followNewHost(name, current));
+        } else {
+            compete(name, cached);
+        }
+    }
+
+    private void followNewHost(GroupName name, VolumeGroup current) {
+        if (!isHost(current)) {
+            // Without a host, the object was deleted and created again, which ended the protection.
+            forget(name, /* stopPods= */ !current.status().host().node().isEmpty());
+        } else if (!hosted.containsKey(name)) {
+            var file = new LedgerFile(directory(name));
+            store(name); // creates the directory
+            EpochLedger ledger = file.read().orElseGet(() -> EpochLedger.adopt(current));
+            file.write(ledger);
+            requested.remove(name);
+            handedOver.remove(name);
+            start(ledger).agent().setDesired(current);
+            LOG.info(
+                    "event=group-hosted member={} node={} group={}",
+                    environment.self(),
+                    environment.node(),
+                    name);
+        }
+    }
+
+    private void compete(GroupName name, VolumeGroup cached) {
+        PodFence.Pods local = pods.inspect(GroupClaims.of(cached));
+        if (local.present()) {
+            requested.add(name);
+        } else {
+            requested.remove(name);
+        }
+        var self =
+                new HostRequest(
+                        environment.node(),
+                        environment.ports().node().address(),
+                        environment.receiverPort(),
+                        local.unguarded());
+        if (elect(cached, self, local).isPresent()) {
+            api.updateStatus(
+                    name,
+                    current -> isHost(current) ? Optional.empty() : elect(current, self, local));
+        }
+    }
+
+    private Optional<VolumeGroup.Status> elect(
+            VolumeGroup group, HostRequest self, PodFence.Pods local) {
+        String host = group.status().host().node();
+        return HostElection.decide(
+                group.status(),
+                self,
+                local.present(),
+                host.isEmpty() ? Optional.empty() : downSince(host),
+                now());
+    }
+
+    private void answerRequest(
+            GroupName name, HostedGroup running, VolumeGroup cached, HostRequest next) {
+        PodFence.Pods local = pods.inspect(GroupClaims.of(cached));
+        if (downSince(next.node()).isPresent()) {
+            api.updateStatus(
+                    name,
+                    current ->
+                            Optional.of(
+                                    current.status()
+                                            .withHost(
+                                                    current.status()
+                                                            .host()
+                                                            .withRequest(Optional.empty()))));
+        } else if (!local.present() && local.idle() && running.prepareHandover(next)) {
+            LOG.info(
+                    "event=group-handover group={} to={} reason=\"its pods run there\"",
+                    name,
+                    next.node());
+            handedOver.add(name);
+            hosted.remove(name);
+            running.close();
+            running.completeHandover(next);
+        }
+    }
+
+    private HostedGroup start(EpochLedger ledger) {
+        GroupName name = GroupName.parse(ledger.group());
+        var group = new HostedGroup(environment, ledger, directory(name), store(name));
+        hosted.put(name, group);
+        return group;
+    }
+
+    /** Deletes a group's ledger and generations. Preserved writes of a former primary stay. */
+    private void forget(GroupName name, boolean stopPods) {
+        Optional.ofNullable(hosted.remove(name)).ifPresent(HostedGroup::close);
+        handedOver.add(name); // so that a failure below is retried
+        var file = new LedgerFile(directory(name));
+        file.read()
+                .ifPresent(ledger -> {
+                    if (stopPods) {
+                        pods.stop(GroupClaims.of(ledger));
+                    }
+                    pods.release(GroupClaims.of(ledger));
+                    environment.gate().unregister(ledger);
+                });
+        store(name).dropDiverged(new Epoch(Long.MAX_VALUE), Generation.NONE);
+        file.delete();
+        stores.remove(name);
+        requested.remove(name);
+        handedOver.remove(name);
+        LOG.info(
+                "event=group-released member={} node={} group={}",
+                environment.self(),
+                environment.node(),
+                name);
+    }
+
+    /** Decides on a transfer from the primary, or from the group's host in this member. */
+    ReceiverPolicy.Decision admit(TransferHello hello) {
+        GroupName name = hello.group();
+        HostedGroup group = hosted.get(name);
+        if (group != null) {
+            return group.agent().admit(hello);
+        }
+        if (!hello.sender().equals(environment.self()) || !requested.contains(name)) {
+            return new ReceiverPolicy.Refused(
+                    environment.self() + " has no VolumeGroup for " + name + " on this node");
+        }
+        return new ReceiverPolicy.Admitted(
+                store(name),
+                staged -> {
+                    if (!requested.contains(name)) {
+                        return Optional.of("this node no longer asks for " + name);
+                    }
+                    staged.commit();
+                    return Optional.empty();
+                });
+    }
+
+    private Optional<Instant> downSince(String node) {
+        Instant now = now();
+        nodeChecks
+                .values()
+                .removeIf(check ->
+                        Duration.between(check.time(), now).abs().compareTo(NODE_CHECK_INTERVAL)
+                                > 0);
+        return nodeChecks
+                .computeIfAbsent(node, _ -> new NodeCheck(now, api.nodeDownSince(node)))
+                .downSince();
+    }
+
+    private boolean isHost(VolumeGroup group) {
+        return group.status().host().node().equals(environment.node());
+    }
+
+    private GenerationStore store(GroupName name) {
+        return stores.computeIfAbsent(name, _ -> GenerationStore.open(name, directory(name)));
+    }
+
+    private Path directory(GroupName name) {
+        return dataDirectory.resolve(
+                name.namespace() + "_" + name.application() + "_" + name.group());
+    }
+
+    private Instant now() {
+        return environment.ports().clock().wall().instant();
+    }
+
+    @Override
+    public void close() {
+        hosted.values().forEach(HostedGroup::close);
+    }
+}

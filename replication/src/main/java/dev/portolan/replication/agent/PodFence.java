@@ -1,0 +1,67 @@
+package dev.portolan.replication.agent;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/**
+ * Controls the pods on the agent's node that use a group's claims. Real pods do not ask before they
+ * write, so they are kept from starting, and killed when the lease ends. Thread-safe; failures
+ * throw {@link dev.portolan.replication.ReplicationException}.
+ */
+public interface PodFence {
+    /** The fence of a simulated member, whose pods ask the {@link MemberWriteGate} instead. */
+    PodFence COOPERATIVE = new CooperativePods();
+
+    /**
+     * The pods of a group on this node.
+     *
+     * @param present whether there is any
+     * @param idle whether none of them can be writing
+     * @param waiting whether any waits to be admitted
+     * @param unguarded the reason why the fence does not cover one of them, or an empty string
+     */
+    record Pods(boolean present, boolean idle, boolean waiting, String unguarded) {}
+
+    /** A freeze of pods, which ends when it is closed. */
+    interface Frozen extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    Pods inspect(GroupClaims group);
+
+    /**
+     * Sets the time after which the pods are killed, even if the agent has died. Needs no API
+     * server.
+     *
+     * @param remaining the time left; called after the fence has read its clock, so that a stall of
+     *     the agent cannot extend it. If it is not positive, the earlier deadline stays.
+     */
+    void extend(GroupClaims group, Supplier<Duration> remaining);
+
+    /**
+     * Like {@link #extend}, and lets waiting pods start. A pod that uses several groups starts once
+     * all of them have admitted it.
+     */
+    void admit(GroupClaims group, Supplier<Duration> remaining);
+
+    /**
+     * Asks running pods to terminate within their grace period, and returns true once they have.
+     */
+    boolean drain(GroupClaims group);
+
+    /** Kills the pods, and returns when their processes are gone. Needs no API server. */
+    void stop(GroupClaims group);
+
+    /** Freezes the pods' processes, and returns when none of them is in a write. */
+    Frozen freeze(GroupClaims group);
+
+    /**
+     * Starts or deletes an idle pod that keeps the claims mounted on this node while the workload
+     * does not.
+     */
+    void keepMounted(GroupClaims group, boolean needed);
+
+    /** Ends the fencing of a group. Running pods keep running. */
+    void release(GroupClaims group);
+}

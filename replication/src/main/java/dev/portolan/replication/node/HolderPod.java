@@ -1,0 +1,59 @@
+package dev.portolan.replication.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.GateContainer;
+import dev.portolan.replication.agent.GroupClaims;
+
+import java.util.UUID;
+
+/**
+ * The idle pod that makes the kubelet mount a group's claims after the workload has left the
+ * member, so that the agent can save their content. Its only container is a gate that is never
+ * admitted.
+ */
+record HolderPod(String node, String image) {
+    private static final String LABEL = "portolan.dev/volume-holder";
+
+    static boolean is(Document pod) {
+        return pod.labels().containsKey(LABEL);
+    }
+
+    ResourceKey key(GroupClaims group) {
+        UUID digest = UUID.nameUUIDFromBytes((node + "/" + group.name()).getBytes(UTF_8));
+        return new ResourceKey(
+                ResourceType.PODS, group.name().namespace(), "portolan-holder-" + digest);
+    }
+
+    Document manifest(GroupClaims group) {
+        return Document.empty()
+                .edit(root -> {
+                    root.put("apiVersion", "v1").put("kind", "Pod");
+                    root.withObject("/metadata").put("name", key(group).name());
+                    root.withObject("/metadata/labels").put(LABEL, "true");
+                    ObjectNode spec = root.withObject("/spec");
+                    spec.put("nodeName", node).put("automountServiceAccountToken", false);
+                    spec.withArray("/tolerations").addObject().put("operator", "Exists");
+                    ObjectNode container = GateContainer.of(image);
+                    spec.withArray("/containers").add(container);
+                    for (int i = 0; i < group.claims().size(); i++) {
+                        spec.withArray("/volumes")
+                                .addObject()
+                                .put("name", "claim-" + i)
+                                .putObject("persistentVolumeClaim")
+                                .put("claimName", group.claims().get(i));
+                        container
+                                .withArray("/volumeMounts")
+                                .addObject()
+                                .put("name", "claim-" + i)
+                                .put("mountPath", "/claims/" + i)
+                                .put("readOnly", true);
+                    }
+                });
+    }
+}

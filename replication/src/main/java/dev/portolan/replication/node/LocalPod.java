@@ -1,0 +1,50 @@
+package dev.portolan.replication.node;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.GateContainer;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A pod on this node, as the API server and the kernel show it at one moment.
+ *
+ * @param cgroup empty before the kubelet has created it
+ * @param hasProcesses whether its sandbox runs, which means that its volumes are mounted
+ * @param gate the process of its gate container, while that blocks the pod
+ */
+record LocalPod(
+        Document object, Optional<PodCgroup> cgroup, boolean hasProcesses, Optional<Long> gate) {
+
+    static boolean usesAny(Document pod, Namespace namespace, List<String> claims) {
+        return pod.namespace().equals(namespace)
+                && !List.of("Succeeded", "Failed").contains(pod.text("status", "phase"))
+                && pod.items("spec", "volumes").stream()
+                        .map(volume -> volume.at("/persistentVolumeClaim/claimName").asText())
+                        .anyMatch(claims::contains);
+    }
+
+    ResourceKey key() {
+        return new ResourceKey(ResourceType.PODS, object.namespace(), object.name());
+    }
+
+    boolean isGated() {
+        return GateContainer.isIn(object);
+    }
+
+    boolean isHolder() {
+        return HolderPod.is(object);
+    }
+
+    boolean isTerminating() {
+        return object.has("metadata", "deletionTimestamp");
+    }
+
+    /** Returns true if the pod's own containers run, or may start without passing the gate. */
+    boolean mayWrite() {
+        return !isHolder() && (!isGated() || (hasProcesses && gate.isEmpty()));
+    }
+}

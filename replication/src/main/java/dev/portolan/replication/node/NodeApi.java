@@ -1,0 +1,31 @@
+package dev.portolan.replication.node;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.volume.VolumeGroup;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The Kubernetes API as one node's fence uses it. Requests block with a timeout, and throw {@link
+ * dev.portolan.replication.ReplicationException} if they fail. Thread-safe.
+ */
+public interface NodeApi {
+    /**
+     * Returns this node's pods from an informer cache, which outlasts an outage of the API server.
+     * Empty until the first list has arrived.
+     */
+    Optional<List<Document>> pods();
+
+    /** Returns the member's VolumeGroups from an informer cache. */
+    List<VolumeGroup> listGroups();
+
+    Optional<Document> get(ResourceKey key);
+
+    /** Creates an object unless it exists. */
+    void create(ResourceKey key, Document object);
+
+    /** Deletes an object gracefully, unless it is gone or has another UID. */
+    void delete(ResourceKey key, String uid);
+}

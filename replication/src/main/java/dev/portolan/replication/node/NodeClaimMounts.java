@@ -1,0 +1,83 @@
+package dev.portolan.replication.node;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.agent.ClaimMounts;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Finds the directory at which the kubelet has mounted a claim on this node. A claim counts as
+ * mounted only while a pod that uses it has processes: before and after, the same path may be an
+ * empty directory of the node. Thread-safe.
+ */
+public final class NodeClaimMounts implements ClaimMounts {
+    private record Mount(PodCgroup pod, String claim) {}
+
+    private final NodeApi api;
+    private final NodeFiles node;
+    private final LocalPods pods;
+
+    /** Lets snapshots go on while the API server is down. A pod's claims cannot be rebound. */
+    private final Map<Mount, Path> resolved = new ConcurrentHashMap<>();
+
+    public NodeClaimMounts(NodeApi api, NodeFiles node, LocalPods pods) {
+        this.api = api;
+        this.node = node;
+        this.pods = pods;
+    }
+
+    @Override
+    public Optional<Path> directory(Namespace namespace, String claim) {
+        resolved.keySet().removeIf(mount -> !mount.pod().exists());
+        return pods.using(namespace, List.of(claim)).stream()
+                .filter(pod -> pod.hasProcesses() && !pod.isTerminating())
+                .findFirst()
+                .map(pod -> {
+                    var mount = new Mount(pod.cgroup().orElseThrow(), claim);
+                    Path directory = resolved.get(mount);
+                    if (directory == null) {
+                        directory = resolve(pod.object(), claim);
+                        resolved.put(mount, directory);
+                    }
+                    return directory;
+                });
+    }
+
+    private Path resolve(Document pod, String claim) {
+        String name =
+                require(new ResourceKey(ResourceType.VOLUME_CLAIMS, pod.namespace(), claim))
+                        .text("spec", "volumeName");
+        Document volume = require(ResourceKey.of(ResourceType.VOLUMES, name));
+        if (volume.text("spec", "volumeMode").equals("Block")) {
+            throw new ReplicationException(
+                    "claim " + claim + " is a raw block volume, which cannot be replicated yet");
+        }
+        if (volume.has("spec", "hostPath")) {
+            return node.resolve(volume.text("spec", "hostPath", "path"));
+        }
+        Path plugins = node.resolve(node.kubeletDirectory() + "/pods/" + pod.uid() + "/volumes");
+        // The other directories hold ConfigMaps and the like, under names that the tenant chooses.
+        for (String plugin : List.of("csi", "local-volume", "nfs", "iscsi", "fc")) {
+            Path directory = plugins.resolve("kubernetes.io~" + plugin).resolve(name);
+            if (Files.isDirectory(directory)) {
+                return plugin.equals("csi") ? directory.resolve("mount") : directory;
+            }
+        }
+        throw new ReplicationException(
+                "the volume of claim %s is not below %s; set the volume agent's --kubelet-dir"
+                        .formatted(claim, node.onNode(plugins)));
+    }
+
+    private Document require(ResourceKey key) {
+        return api.get(key).orElseThrow(() -> new ReplicationException(key + " does not exist"));
+    }
+}

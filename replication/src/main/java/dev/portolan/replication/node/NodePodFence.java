@@ -1,0 +1,232 @@
+package dev.portolan.replication.node;
+
+import dev.portolan.model.volume.GateContainer;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.agent.GroupClaims;
+import dev.portolan.replication.agent.PodFence;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Fences unmodified pods on a Linux node. A {@link GateContainer} keeps a pod from starting until
+ * it is armed in the {@link Watchdog}. When the lease ends, the watchdog kills the whole pod with
+ * its sandbox, so the kubelet can restart it only through the gate.
+ */
+public final class NodePodFence implements PodFence {
+    private static final Logger LOG = LoggerFactory.getLogger(NodePodFence.class);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+
+    private final NodeApi api;
+    private final LocalPods pods;
+    private final Watchdog watchdog;
+    private final HolderPod holder;
+    private final CgroupFreezer freezer = new CgroupFreezer();
+
+    /** The groups that have admitted each waiting gate process. Guarded by this. */
+    private final Map<Long, Set<GroupClaims>> admissions = new HashMap<>();
+
+    private final Map<GroupName, String> armFailures = new ConcurrentHashMap<>();
+
+    /** Groups that are being stopped, whose deadline must not be extended. Guarded by this. */
+    private final Set<GroupName> stopping = new HashSet<>();
+
+    /**
+     * @param image an image that holds the gate's program, for pods that keep claims mounted
+     */
+    public NodePodFence(NodeApi api, LocalPods pods, Watchdog watchdog, String node, String image) {
+        this.api = api;
+        this.pods = pods;
+        this.watchdog = watchdog;
+        holder = new HolderPod(node, image);
+    }
+
+    @Override
+    public Pods inspect(GroupClaims group) {
+        if (!pods.isKnown()) {
+            return new Pods(/* present= */ false, /* idle= */ false, /* waiting= */ false, "");
+        }
+        List<LocalPod> found = pods.using(group);
+        return new Pods(
+                !found.isEmpty(),
+                found.stream().noneMatch(LocalPod::mayWrite),
+                found.stream().anyMatch(pod -> pod.gate().isPresent()),
+                found.stream()
+                        .filter(pod -> !pod.isGated() && !pod.isHolder())
+                        .map(pod ->
+                                "pod %s uses the claims and lacks the init container %s"
+                                        .formatted(pod.object().name(), GateContainer.NAME))
+                        .sorted()
+                        .findFirst()
+                        .orElse(armFailures.getOrDefault(group.name(), "")));
+    }
+
+    @Override
+    public void extend(GroupClaims group, Supplier<Duration> remaining) {
+        arm(group, pods.using(group), remaining);
+    }
+
+    @Override
+    public synchronized void admit(GroupClaims group, Supplier<Duration> remaining) {
+        // The gates are found before the pods are armed. If the watchdog fires in between, it kills
+        // them, and the signal reaches nothing.
+        List<LocalPod> found = pods.using(group);
+        if (!arm(group, found, remaining)) {
+            return;
+        }
+        admissions.keySet().removeIf(gate -> ProcessHandle.of(gate).isEmpty());
+        for (LocalPod pod : found) {
+            pod.gate().ifPresent(gate -> admit(group, pod, gate));
+        }
+    }
+
+    private void admit(GroupClaims group, LocalPod pod, long gate) {
+        Set<GroupClaims> admitted = admissions.computeIfAbsent(gate, _ -> new HashSet<>());
+        admitted.add(group);
+        boolean unanimous =
+                api.listGroups().stream()
+                        .filter(other ->
+                                LocalPod.usesAny(
+                                        pod.object(), other.namespace(), other.spec().claims()))
+                        .map(GroupClaims::of)
+                        .allMatch(admitted::contains);
+        if (unanimous) {
+            try {
+                pods.markAdmitted(gate);
+                watchdog.admit(gate);
+            } catch (IOException e) {
+                throw new ReplicationException("cannot admit " + pod.key(), e);
+            }
+            LOG.info("event=pod-admitted group={} pod={}", group.name(), pod.object().name());
+        }
+    }
+
+    /**
+     * Arms the gated pods, and returns false if no time remains. Killing another pod would fence
+     * nothing, because the kubelet would restart it.
+     */
+    private synchronized boolean arm(
+            GroupClaims group, List<LocalPod> found, Supplier<Duration> remaining) {
+        try {
+            Duration now = Watchdog.uptime();
+            Duration left = remaining.get();
+            if (!left.isPositive() || stopping.contains(group.name())) {
+                return false;
+            }
+            Set<PodCgroup> guarded = new LinkedHashSet<>(watchdog.armed(group.name()));
+            found.stream()
+                    .filter(LocalPod::isGated)
+                    .forEach(pod -> pod.cgroup().ifPresent(guarded::add));
+            watchdog.arm(group.name(), now.plus(left), guarded);
+            armFailures.remove(group.name());
+            freezer.thawUnlessInUse(guarded);
+            return true;
+        } catch (IOException e) {
+            armFailures.put(group.name(), "the watchdog cannot be armed: " + e.getMessage());
+            throw new ReplicationException("cannot arm the watchdog for " + group.name(), e);
+        }
+    }
+
+    @Override
+    public boolean drain(GroupClaims group) {
+        List<LocalPod> running =
+                pods.using(group).stream()
+                        .filter(pod -> pod.mayWrite() && GateContainer.hasAdmitted(pod.object()))
+                        .toList();
+        for (LocalPod pod : running) {
+            if (!pod.isTerminating()) {
+                LOG.info(
+                        "event=pod-drained group={} pod={} reason=\"planned move\"",
+                        group.name(),
+                        pod.object().name());
+                api.delete(pod.key(), pod.object().uid());
+            }
+        }
+        return running.isEmpty();
+    }
+
+    @Override
+    public void stop(GroupClaims group) {
+        try {
+            expireNow(group);
+            NodeWait.until(
+                    KILL_TIMEOUT,
+                    "their processes did not end",
+                    () -> watchdog.isDone(group.name()));
+        } catch (IOException e) {
+            throw new ReplicationException("cannot stop the pods of " + group.name(), e);
+        } finally {
+            synchronized (this) {
+                stopping.remove(group.name());
+            }
+        }
+    }
+
+    private synchronized void expireNow(GroupClaims group) throws IOException {
+        stopping.add(group.name());
+        admissions
+                .values()
+                .forEach(groups -> groups.removeIf(other -> other.name().equals(group.name())));
+        Set<PodCgroup> targets = new LinkedHashSet<>(watchdog.armed(group.name()));
+        for (LocalPod pod : pods.using(group)) {
+            pod.cgroup().ifPresent(pod.mayWrite() ? targets::add : targets::remove);
+        }
+        if (!targets.isEmpty()) {
+            LOG.warn(
+                    "event=pods-killed group={} pods={} reason=\"this member may no longer write\"",
+                    group.name(),
+                    targets.size());
+        }
+        watchdog.arm(group.name(), Duration.ZERO, targets);
+    }
+
+    @Override
+    public Frozen freeze(GroupClaims group) {
+        return freezer.freeze(
+                pods.using(group).stream()
+                        .filter(LocalPod::mayWrite)
+                        .flatMap(pod -> pod.cgroup().stream())
+                        .toList());
+    }
+
+    @Override
+    public void keepMounted(GroupClaims group, boolean needed) {
+        List<LocalPod> holders =
+                pods.using(group).stream()
+                        .filter(pod -> pod.key().equals(holder.key(group)))
+                        .toList();
+        if (needed && holders.isEmpty()) {
+            api.create(holder.key(group), holder.manifest(group));
+        } else if (!needed) {
+            holders.stream()
+                    .filter(pod -> !pod.isTerminating())
+                    .forEach(pod -> api.delete(pod.key(), pod.object().uid()));
+        }
+    }
+
+    @Override
+    public void release(GroupClaims group) {
+        try {
+            synchronized (this) {
+                freezer.thawUnlessInUse(watchdog.armed(group.name()));
+                watchdog.disarm(group.name());
+                armFailures.remove(group.name());
+            }
+        } catch (IOException e) {
+            throw new ReplicationException("cannot disarm the watchdog for " + group.name(), e);
+        }
+        keepMounted(group, false);
+    }
+}

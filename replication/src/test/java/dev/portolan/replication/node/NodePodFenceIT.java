@@ -1,0 +1,204 @@
+package dev.portolan.replication.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.replication.agent.GroupClaims;
+import dev.portolan.replication.agent.PodFence;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Tests the fence with the real gate and watchdog. {@code VolumeFailoverIT} adds the kubelet and
+ * real cgroups.
+ */
+@EnabledOnOs(OS.LINUX)
+@Timeout(60)
+class NodePodFenceIT {
+    private static final int KILLED = 128 + 9;
+    private static final Namespace SHOP = Namespace.of("shop");
+    private static final GroupClaims DATA =
+            new GroupClaims(new GroupName(SHOP, "db", "data"), List.of("data"));
+    private static final GroupClaims LOGS =
+            new GroupClaims(new GroupName(SHOP, "db", "logs"), List.of("logs"));
+    private static final Supplier<Duration> LONG_LEASE = () -> Duration.ofHours(1);
+    private static final Supplier<Duration> SHORT_LEASE = () -> Duration.ofMillis(100);
+
+    /**
+     * Several ticks of the watchdog, in which a process that must survive would have been killed.
+     */
+    private static final Duration GRACE = Duration.ofMillis(400);
+
+    @TempDir private static Path buildDirectory;
+    @TempDir private Path directory;
+    private FakeNode node;
+    private NodePodFence fence;
+
+    @BeforeAll
+    static void compile() throws IOException, InterruptedException {
+        Process compiler =
+                new ProcessBuilder(
+                                ExternalPrograms.require("gcc").toString(),
+                                "-Wall",
+                                "-Werror",
+                                "-o",
+                                buildDirectory + "/fence",
+                                "src/main/c/fence.c")
+                        .redirectErrorStream(true)
+                        .start();
+        String output = String.join("\n", compiler.inputReader().lines().toList());
+        assertThat(compiler.waitFor()).as(output).isZero();
+    }
+
+    @BeforeEach
+    void startAgent() {
+        node = new FakeNode(directory, buildDirectory.resolve("fence"));
+        node.groups.add(DATA);
+        node.addPod("db-0", /* gated= */ true, "data", "logs");
+        fence = node.startAgent();
+    }
+
+    @AfterEach
+    void stopProcesses() throws IOException {
+        node.close();
+    }
+
+    @Test
+    void aGateOpensOnlyWithTimeLeftOnTheLease() throws Exception {
+        Process gate = node.startGate("db-0");
+        fence.extend(DATA, LONG_LEASE);
+        fence.admit(DATA, () -> Duration.ZERO);
+        assertThat(gate.waitFor(GRACE)).isFalse();
+        assertThat(fence.inspect(DATA)).isEqualTo(new PodFence.Pods(true, true, true, ""));
+
+        fence.admit(DATA, LONG_LEASE);
+        assertThat(gate.waitFor()).isZero();
+    }
+
+    @Test
+    void aTerminatedGateDoesNotLetItsPodStart() throws Exception {
+        Process gate = node.startGate("db-0");
+        gate.destroy();
+        assertThat(gate.waitFor()).isNotZero();
+    }
+
+    @Test
+    void aPodOfTwoGroupsNeedsBothAndAStopRevokesAnAdmission() throws Exception {
+        node.groups.add(LOGS);
+        Process gate = node.startGate("db-0");
+        fence.admit(DATA, LONG_LEASE);
+        fence.stop(DATA);
+        fence.admit(LOGS, LONG_LEASE);
+        assertThat(gate.waitFor(GRACE)).isFalse();
+
+        fence.admit(DATA, LONG_LEASE);
+        assertThat(gate.waitFor()).isZero();
+    }
+
+    @Test
+    void theWatchdogKillsOnlyTheGroupsPodsWhenNobodyExtendsTheLease() throws Exception {
+        node.addPod("other", /* gated= */ true, "elsewhere");
+        Process other = node.startApplication("other");
+        Process database = node.startApplication("db-0");
+        fence.extend(DATA, LONG_LEASE);
+        assertThat(database.waitFor(GRACE)).isFalse();
+
+        fence.extend(DATA, SHORT_LEASE);
+        assertThat(database.waitFor()).isEqualTo(KILLED);
+        assertThat(other.waitFor(GRACE)).isFalse();
+    }
+
+    @Test
+    void aRestartedAgentKeepsPodsArmedWithoutTheApiServerAndRestartsTheWatchdog() throws Exception {
+        Process database = node.startApplication("db-0");
+        fence.extend(DATA, LONG_LEASE);
+        node.killWatchdog();
+        node.listed = false;
+
+        node.startAgent().extend(DATA, SHORT_LEASE);
+        assertThat(database.waitFor()).isEqualTo(KILLED);
+    }
+
+    @Test
+    void aRestartedAgentThawsWhatItsPredecessorFroze() throws Exception {
+        node.startApplication("db-0");
+        Path freeze = node.cgroup("db-0").resolve("cgroup.freeze");
+        Files.writeString(node.cgroup("db-0").resolve("cgroup.events"), "frozen 1\n");
+        var _ = fence.freeze(DATA);
+        fence.freeze(LOGS).close();
+        fence.extend(DATA, LONG_LEASE);
+        assertThat(freeze).hasContent("1");
+
+        node.startAgent().extend(DATA, LONG_LEASE);
+        assertThat(freeze).hasContent("0");
+    }
+
+    @Test
+    void aStopReturnsWhenAlsoPodsWithoutTheGateAreDead() throws Exception {
+        node.addPod("debug", /* gated= */ false, "data");
+        List<Process> writers =
+                List.of(node.startApplication("db-0"), node.startApplication("debug"));
+        assertThat(fence.inspect(DATA).unguarded()).startsWith("pod debug uses the claims");
+
+        fence.stop(DATA);
+        assertThat(writers).noneMatch(Process::isAlive);
+    }
+
+    @Test
+    void aReleasedPodOutlivesItsLease() throws Exception {
+        Process database = node.startApplication("db-0");
+        fence.extend(DATA, LONG_LEASE);
+        fence.release(DATA);
+        node.listed = false;
+        fence.extend(DATA, SHORT_LEASE);
+        assertThat(database.waitFor(GRACE)).isFalse();
+    }
+
+    @Test
+    void aDrainDeletesRunningPodsAndSparesWaitingOnes() throws Exception {
+        node.addPod("db-1", /* gated= */ true, "data");
+        node.startGate("db-1");
+        node.startApplication("db-0");
+        assertThat(fence.drain(DATA)).isFalse();
+        assertThat(node.deleted).containsExactly("db-0");
+    }
+
+    @Test
+    void aCsiVolumeIsFoundOnlyWhileItsPodHasProcesses() throws Exception {
+        node.objects.put(
+                new ResourceKey(ResourceType.VOLUME_CLAIMS, SHOP, "data"),
+                Document.parse("{\"spec\": {\"volumeName\": \"pv-1\"}}"));
+        node.objects.put(ResourceKey.of(ResourceType.VOLUMES, "pv-1"), Document.empty());
+        Path volumes = directory.resolve("kubelet/pods/db-0/volumes");
+        Files.createDirectories(volumes.resolve("kubernetes.io~empty-dir/pv-1"));
+        NodeClaimMounts mounts = node.mounts();
+        assertThat(mounts.directory(SHOP, "data")).isEmpty();
+
+        node.startGate("db-0");
+        assertThatThrownBy(() -> mounts.directory(SHOP, "data"))
+                .hasMessageContaining("--kubelet-dir");
+        Path mount = Files.createDirectories(volumes.resolve("kubernetes.io~csi/pv-1/mount"));
+        assertThat(mounts.directory(SHOP, "data")).contains(mount);
+        assertThat(mounts.directory(Namespace.of("bank"), "data")).isEmpty();
+    }
+}
