@@ -11,6 +11,7 @@ import dev.portolan.daemon.command.DaemonCommand;
 import dev.portolan.daemon.command.DemoCommand;
 import dev.portolan.daemon.command.DnsCommand;
 import dev.portolan.daemon.command.DoctorCommand;
+import dev.portolan.daemon.command.DrCommand;
 import dev.portolan.daemon.command.DrainCommand;
 import dev.portolan.daemon.command.EncryptionCommand;
 import dev.portolan.daemon.command.ExplainCommand;
@@ -70,6 +71,7 @@ public final class Portolan {
                     WhatIfCommand.class,
                     RebalanceCommand.class,
                     DrainCommand.class,
+                    DrCommand.class,
                     NodesCommand.class,
                     BackupCommand.class,
                     EncryptionCommand.class,

@@ -13,8 +13,8 @@ import java.time.Duration;
  * @param statusInterval the minimum time between status updates that change only counters,
  *     timestamps or messages
  * @param memberTimeout the timeout of reads from member clusters
- * @param stepDownTimeout the time that a failback waits for the old primary's final snapshot before
- *     it aborts
+ * @param stepDownTimeout the time that a planned move waits for the old primary's pods to shut down
+ *     and for its final snapshot, before it aborts
  * @param failbackDelay the time that the preferred member must be ready before a failback starts
  * @param replaceAfter the time that a replica's cluster may be not ready before it is replaced
  */
@@ -32,7 +32,7 @@ public record ReplicationOptions(
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(15),
                     Duration.ofSeconds(5),
-                    Duration.ofSeconds(30),
+                    Duration.ofMinutes(5),
                     Duration.ofSeconds(60),
                     Duration.ofMinutes(5));
 

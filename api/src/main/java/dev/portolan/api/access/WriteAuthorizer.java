@@ -11,6 +11,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.ReservationAnnotation;
 
@@ -77,6 +78,7 @@ public final class WriteAuthorizer {
             checkSystemTypeAndNamespace(write.caller(), write.key());
             checkVolumeStatus(write);
             checkVolumeClusters(write);
+            checkRecoveryOperation(write);
             checkCredentials(write);
             checkPriorityClass(write);
             checkReservation(write);
@@ -129,7 +131,9 @@ public final class WriteAuthorizer {
     }
 
     private void checkVolumeStatus(ObjectWrite write) {
-        if (write.type().equals(ResourceType.PROTECTED_APPLICATIONS) && write.changes("status")) {
+        if ((write.type().equals(ResourceType.PROTECTED_APPLICATIONS)
+                        || write.type().equals(ResourceType.RECOVERY_OPERATIONS))
+                && write.changes("status")) {
             rbacAuthorizer.require(
                     write.caller(),
                     AccessRequest.Resource.EVERYTHING,
@@ -172,6 +176,52 @@ public final class WriteAuthorizer {
                     new ResourceKey(ResourceType.MEMBER_CLUSTERS, write.key().namespace(), cluster),
                     "an application of this name has volumes on " + cluster);
         }
+    }
+
+    /**
+     * Requires the verb {@code place} on the target of a recovery or, if none is given, on every
+     * replica that may become it. An attestation replaces the proof that a member has stopped
+     * writing, so it requires the verb {@code attest} on that member.
+     */
+    private void checkRecoveryOperation(ObjectWrite write) {
+        if (!write.type().equals(ResourceType.RECOVERY_OPERATIONS) || !write.changes("spec")) {
+            return;
+        }
+        Namespace namespace = write.key().namespace();
+        Document operation = write.object();
+        List<String> targets =
+                operation
+                        .optionalText("spec", "target")
+                        .map(List::of)
+                        .orElseGet(() ->
+                                objectLister
+                                        .list(ResourceType.PROTECTED_APPLICATIONS, namespace)
+                                        .stream()
+                                        .filter(application ->
+                                                application
+                                                        .name()
+                                                        .equals(
+                                                                operation.text(
+                                                                        "spec", "application")))
+                                        .flatMap(application ->
+                                                application.items("status", "replicas").stream())
+                                        .map(replica -> replica.path("member").asText())
+                                        .toList());
+        for (String target : targets) {
+            require(
+                    write,
+                    PlacePermission.VERB,
+                    new ResourceKey(ResourceType.MEMBER_CLUSTERS, namespace, target),
+                    "the operation can move the workload to " + target);
+        }
+        operation
+                .optionalText("spec", "attestStopped")
+                .ifPresent(member ->
+                        require(
+                                write,
+                                RecoveryOperation.ATTEST_VERB,
+                                new ResourceKey(ResourceType.MEMBER_CLUSTERS, namespace, member),
+                                "a false spec.attestStopped lets two members write at once"));
     }
 
     private static Set<String> leaseNames(ProtectedApplication application) {

@@ -17,6 +17,7 @@ public final class BuiltInAdmissionChecks {
                 new ObjectCountLimit(),
                 new QuotaGrowthCheck(),
                 new VolumeLeaseConflictCheck(),
+                new RecoveryCheck(),
                 new PolicyTargetWarnings((apiVersion, kind) ->
                         kinds.byKind(apiVersion, kind).map(ServedKind::type)));
     }

@@ -15,6 +15,7 @@ import dev.portolan.model.service.GlobalName;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ZoneDelegation;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
 
@@ -41,6 +42,7 @@ final class ModelDecodingCheck implements AdmissionCheck {
                             ResourceType.PROTECTED_APPLICATIONS,
                             ProtectedApplication::readWithinLimits),
                     Map.entry(ResourceType.VOLUME_GROUPS, VolumeGroup::read),
+                    Map.entry(ResourceType.RECOVERY_OPERATIONS, RecoveryOperation::read),
                     Map.entry(ResourceType.GLOBAL_NAMES, GlobalName::read),
                     Map.entry(ResourceType.ZONE_DELEGATIONS, ZoneDelegation::read),
                     Map.entry(ResourceType.DNS_ENDPOINTS, DnsEndpoint::read),

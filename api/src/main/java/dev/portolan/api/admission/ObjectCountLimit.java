@@ -17,7 +17,9 @@ final class ObjectCountLimit implements AdmissionCheck {
                     ResourceType.PLACEMENT_QUOTAS,
                     32,
                     ResourceType.PROTECTED_APPLICATIONS,
-                    100);
+                    100,
+                    ResourceType.RECOVERY_OPERATIONS,
+                    1_000);
 
     @Override
     public Review review(Input input) {

@@ -21,6 +21,7 @@ import dev.portolan.control.store.QuotaStore;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
 import dev.portolan.daemon.telemetry.PlacementMetrics;
 import dev.portolan.daemon.telemetry.PlacementTraces;
+import dev.portolan.daemon.telemetry.RecoveryMetrics;
 import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.dns.BuiltInCorefile;
 import dev.portolan.dns.DnsOptions;
@@ -160,6 +161,7 @@ public final class PortolanNode implements AutoCloseable {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         PlacementMetrics metrics = new PlacementMetrics(registry);
         metrics.registerGauges(control.leadership(), store);
+        lifecycle.add("recovery metrics", RecoveryMetrics.start(registry, store, clock));
         QuotaStore clientStore = StorageQuotas.enforce(config.storage(), control, registry);
         EventSink events = metrics.counted(control.events());
         SchedulingLoopDriver placementDriver =

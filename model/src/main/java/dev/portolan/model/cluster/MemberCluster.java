@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -338,6 +339,20 @@ public record MemberCluster(
     public boolean isReady() {
         return status.conditions().stream()
                 .anyMatch(condition -> condition.type().equals(READY) && condition.isTrue());
+    }
+
+    /** Returns true if the member has been Ready without interruption for at least this long. */
+    public boolean hasBeenReadyFor(Duration duration, Instant now) {
+        return status.conditions().stream()
+                .anyMatch(condition ->
+                        condition.type().equals(READY)
+                                && condition.isTrue()
+                                && !condition.lastTransitionTime().plus(duration).isAfter(now));
+    }
+
+    /** Returns true if the member has reported its APIs, and this one is not among them. */
+    public boolean lacksApi(String api) {
+        return !status.apis().isEmpty() && !status.apis().contains(api);
     }
 
     /** Returns true if this member's pods reach the other member's pods without a gateway. */

@@ -59,6 +59,14 @@ public interface EpochStore {
         public boolean isRestored() {
             return reason.startsWith(RESTORED_PREFIX);
         }
+
+        /**
+         * Returns true if the grant records the end of the group's protection. It names the last
+         * primary, and keeps the epoch increasing if the group is ever protected again.
+         */
+        public boolean isReleased() {
+            return restored().reason().startsWith(RESTORED_PREFIX + "release: ");
+        }
     }
 
     sealed interface Outcome {}

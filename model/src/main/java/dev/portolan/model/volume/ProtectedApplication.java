@@ -9,8 +9,10 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.SizeLimit;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A workload whose volumes are replicated to other member clusters for disaster recovery ({@code
@@ -31,18 +33,24 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param workload the StatefulSet or Deployment that writes the volumes
      * @param groups the consistency groups; by default, one named {@code default} with all claims
      * @param preferredMember the preferred primary cluster, to which a failback returns
+     * @param priority the rank in a recovery of several applications; higher values move first
+     * @param dependsOn the applications in this namespace that such a recovery moves before this
+     *     one
      */
     public record Spec(
             String policyRef,
             Target workload,
             List<Group> groups,
-            Optional<ClusterName> preferredMember) {
+            Optional<ClusterName> preferredMember,
+            int priority,
+            List<String> dependsOn) {
         public Spec {
             groups =
                     groups == null || groups.isEmpty()
                             ? List.of(new Group("default", LabelSelector.EVERYTHING))
                             : List.copyOf(groups);
             preferredMember = preferredMember == null ? Optional.empty() : preferredMember;
+            dependsOn = Json.listOrEmpty(dependsOn);
         }
     }
 
@@ -67,8 +75,12 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param epoch the fencing epoch, which increases with each change of primary
      * @param replicas the state of each copy
      * @param phase {@code Protecting}, {@code Protected}, {@code FailingOver}, {@code FailingBack},
-     *     {@code Fenced} or {@code FencingUnverified}
+     *     {@code Relocating}, {@code Fenced} or {@code FencingUnverified}
      * @param target the member that becomes primary as soon as the workload's pod runs there
+     * @param recovery the move of the primary that is in progress
+     * @param lastRecovery the latest completed move
+     * @param failbackSuspended the preferred member, while automatic failback to it is suspended
+     *     because a RecoveryOperation moved the primary away
      */
     public record Status(
             Optional<ClusterName> primary,
@@ -77,7 +89,10 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             String reason,
             List<Replica> replicas,
             List<Condition> conditions,
-            Optional<ClusterName> target) {
+            Optional<ClusterName> target,
+            Optional<Recovery> recovery,
+            Optional<Recovery> lastRecovery,
+            Optional<ClusterName> failbackSuspended) {
         public static final Status EMPTY =
                 new Status(
                         Optional.empty(),
@@ -86,6 +101,9 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                         "",
                         List.of(),
                         List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
 
         public Status {
@@ -96,6 +114,9 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             replicas = Json.listOrEmpty(replicas);
             conditions = Json.listOrEmpty(conditions);
             target = target == null ? Optional.empty() : target;
+            recovery = recovery == null ? Optional.empty() : recovery;
+            lastRecovery = lastRecovery == null ? Optional.empty() : lastRecovery;
+            failbackSuspended = failbackSuspended == null ? Optional.empty() : failbackSuspended;
         }
 
         /** Returns the member on which the workload must run: the target, or else the primary. */
@@ -104,23 +125,90 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         }
 
         public Status withPrimary(Optional<ClusterName> newPrimary, Epoch newEpoch) {
-            return new Status(newPrimary, newEpoch, phase, reason, replicas, conditions, target);
+            return new Status(
+                    newPrimary,
+                    newEpoch,
+                    phase,
+                    reason,
+                    replicas,
+                    conditions,
+                    target,
+                    recovery,
+                    lastRecovery,
+                    failbackSuspended);
         }
 
         public Status withPhase(String newPhase, String newReason) {
-            return new Status(primary, epoch, newPhase, newReason, replicas, conditions, target);
+            return new Status(
+                    primary,
+                    epoch,
+                    newPhase,
+                    newReason,
+                    replicas,
+                    conditions,
+                    target,
+                    recovery,
+                    lastRecovery,
+                    failbackSuspended);
+        }
+
+        public Status withRecoveries(
+                Optional<Recovery> current,
+                Optional<Recovery> last,
+                Optional<ClusterName> suspended) {
+            return new Status(
+                    primary,
+                    epoch,
+                    phase,
+                    reason,
+                    replicas,
+                    conditions,
+                    target,
+                    current,
+                    last,
+                    suspended);
         }
 
         public Status withReplicas(List<Replica> newReplicas) {
-            return new Status(primary, epoch, phase, reason, newReplicas, conditions, target);
+            return new Status(
+                    primary,
+                    epoch,
+                    phase,
+                    reason,
+                    newReplicas,
+                    conditions,
+                    target,
+                    recovery,
+                    lastRecovery,
+                    failbackSuspended);
         }
 
         public Status withConditions(List<Condition> newConditions) {
-            return new Status(primary, epoch, phase, reason, replicas, newConditions, target);
+            return new Status(
+                    primary,
+                    epoch,
+                    phase,
+                    reason,
+                    replicas,
+                    newConditions,
+                    target,
+                    recovery,
+                    lastRecovery,
+                    failbackSuspended);
         }
 
         public Status withTarget(Optional<ClusterName> newTarget) {
-            return new Status(primary, epoch, phase, reason, replicas, conditions, newTarget);
+            return new Status(
+                    primary,
+                    epoch,
+                    phase,
+                    reason,
+                    replicas,
+                    conditions,
+                    newTarget,
+                    recovery,
+                    lastRecovery,
+                    failbackSuspended);
         }
     }
 
@@ -154,6 +242,44 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                 document.has("status") ? document.read(Status.class, "status") : Status.EMPTY;
         return new ProtectedApplication(
                 document.namespace(), document.name(), document.read(Spec.class, "spec"), status);
+    }
+
+    /** Returns {@code NAMESPACE/NAME}. */
+    public String qualifiedName() {
+        return namespace + "/" + name;
+    }
+
+    /** Returns the qualified names of the applications in {@code spec.dependsOn}. */
+    public List<String> dependencies() {
+        return spec.dependsOn().stream().map(other -> namespace + "/" + other).toList();
+    }
+
+    /**
+     * Returns the new primary for an operation that names none. A failback returns to the preferred
+     * member, or else to the previous primary. Other operations continue a move in progress, or
+     * else choose the ready replica with the newest snapshot.
+     */
+    public Optional<ClusterName> defaultTarget(
+            RecoveryOperation.Type type, Predicate<ClusterName> ready) {
+        if (type == RecoveryOperation.Type.Failback) {
+            return spec.preferredMember().or(() -> status.lastRecovery().map(Recovery::from));
+        }
+        return status.recovery()
+                .map(Recovery::to)
+                .filter(ready)
+                .or(() ->
+                        status.replicas().stream()
+                                .filter(replica ->
+                                        replica.verified() && ready.test(replica.member()))
+                                .max(Comparator.comparing(Replica::generation))
+                                .map(Replica::member));
+    }
+
+    /** Explains why {@link #defaultTarget} is empty. */
+    public static String noDefaultTarget(RecoveryOperation.Type type) {
+        return type == RecoveryOperation.Type.Failback
+                ? "the application has no preferred member and has never moved"
+                : "no ready member holds a complete copy";
     }
 
     public GroupName groupName(Group group) {

@@ -224,6 +224,7 @@ public record EpochLedger(
             return new AgentAction.PromoteInPlace();
         }
         return promote.<AgentAction>map(AgentAction.PromoteFromSnapshot::new)
-                .orElseGet(() -> new AgentAction.Wait("there is no generation to start from"));
+                // Only a grant to the member that runs the workload names no generation.
+                .orElseGet(AgentAction.PromoteInPlace::new);
     }
 }

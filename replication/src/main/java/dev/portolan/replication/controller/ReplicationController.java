@@ -1,5 +1,6 @@
 package dev.portolan.replication.controller;
 
+import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
@@ -15,7 +16,9 @@ import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.operation.OperationDecider;
 import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationViewReader;
@@ -26,6 +29,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +58,9 @@ public final class ReplicationController implements AutoCloseable {
     private final ApplicationViewReader reader;
     private final SkippedObjectReporter failureEvents;
     private final ReplicationEffectRunner runner;
+    private final OperationStatusWriter operationWriter;
+    private final ProtectionFinalizer finalizer;
+    private final ReleasedGroupSweeper sweeper;
     private final ExecutorService workers =
             Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("replication-", 0).factory());
@@ -92,6 +99,9 @@ public final class ReplicationController implements AutoCloseable {
                         workers,
                         options.memberTimeout());
         runner = new ReplicationEffectRunner(store, members, epochs, events);
+        operationWriter = new OperationStatusWriter(store, events);
+        finalizer = new ProtectionFinalizer(store, members, epochs, events);
+        sweeper = new ReleasedGroupSweeper(store, members, epochs, options.failbackDelay());
         loop = Thread.ofVirtual().name("replication-loop").unstarted(this::run);
     }
 
@@ -114,6 +124,7 @@ public final class ReplicationController implements AutoCloseable {
                 new ReplicationController(
                         store, members, epochs, placements, leadership, events, options, clock);
         controller.loop.start();
+        controller.workers.execute(controller::sweepPeriodically);
         return controller;
     }
 
@@ -133,6 +144,21 @@ public final class ReplicationController implements AutoCloseable {
         }
     }
 
+    private void sweepPeriodically() {
+        try {
+            while (true) {
+                Thread.sleep(options.statusInterval().multipliedBy(4));
+                try {
+                    leadership.leaderTerm().ifPresent(term -> sweeper.sweep(term, clock.instant()));
+                } catch (StoreException e) {
+                    LOG.info("event=sweep-failed reason=\"{}\"", e.getMessage());
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("event=sweep-stopped");
+        }
+    }
+
     private void reconcileAll(Term term) {
         try {
             states.keySet().removeIf(key -> store.get(key, ReadConsistency.LOCAL).isEmpty());
@@ -146,6 +172,7 @@ public final class ReplicationController implements AutoCloseable {
                     workers.execute(() -> reconcile(stored, term));
                 }
             }
+            failOperationsWithoutApplication();
         } catch (StoreException e) {
             LOG.info("event=application-list-failed reason=\"{}\"", e.getMessage());
         } catch (RejectedExecutionException e) {
@@ -153,15 +180,40 @@ public final class ReplicationController implements AutoCloseable {
         }
     }
 
+    private void failOperationsWithoutApplication() {
+        for (RecoveryOperation operation : reader.unfinishedOperations(Namespace.NONE)) {
+            String name = operation.spec().application();
+            var key =
+                    new ResourceKey(
+                            ResourceType.PROTECTED_APPLICATIONS, operation.namespace(), name);
+            if (store.get(key, ReadConsistency.LOCAL).isEmpty()) {
+                operationWriter.write(
+                        OperationDecider.failAll(
+                                List.of(operation),
+                                "NotFound",
+                                "namespace "
+                                        + operation.namespace()
+                                        + " has no ProtectedApplication "
+                                        + name,
+                                clock.instant()));
+            }
+        }
+    }
+
     private void reconcile(StoredObject stored, Term term) {
         try {
             ApplicationView view =
                     reader.read(ProtectedApplication.readWithinLimits(stored.content()));
+            if (!finalizer.prepare(stored, view, term, clock.instant())) {
+                return;
+            }
             ReplicationReconciler.Result result =
                     reconciler.reconcile(stateOf(stored.key(), term), view, now(), term);
             states.put(stored.key(), new TermState(term, result.state()));
-            runner.run(stored, result.effects(), term);
-        } catch (StoreException e) {
+            if (runner.run(stored, result.effects(), term)) {
+                operationWriter.write(result.operations());
+            }
+        } catch (StoreException | MemberException e) {
             LOG.info(
                     "event=reconcile-failed application=\"{}\" reason=\"{}\"",
                     stored.key(),

@@ -48,7 +48,8 @@ final class ReplicationEffectRunner {
         this.events = events;
     }
 
-    void run(StoredObject application, List<ReplicationEffect> effects, Term term) {
+    /** Returns false if an effect failed, and the remaining ones were skipped. */
+    boolean run(StoredObject application, List<ReplicationEffect> effects, Term term) {
         for (ReplicationEffect effect : effects) {
             boolean succeeded =
                     switch (effect) {
@@ -66,9 +67,10 @@ final class ReplicationEffectRunner {
                         }
                     };
             if (!succeeded) {
-                return;
+                return false;
             }
         }
+        return true;
     }
 
     /**

@@ -4,6 +4,9 @@ import dev.portolan.model.control.Term;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication.Status;
 import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.operation.OperationDecider;
+import dev.portolan.replication.operation.OperationUpdate;
+import dev.portolan.replication.operation.RecoveryRecorder;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
 import dev.portolan.replication.recovery.ReconcileTime;
@@ -31,10 +34,12 @@ public final class ReplicationReconciler {
 
     private final ReplicationOptions options;
     private final RecoveryDecider decider;
+    private final OperationDecider operations;
 
     public ReplicationReconciler(ReplicationOptions options) {
         this.options = options;
         decider = new RecoveryDecider(options);
+        operations = new OperationDecider(options);
     }
 
     /** The timers passed from one reconciliation to the next. */
@@ -50,10 +55,15 @@ public final class ReplicationReconciler {
         }
     }
 
-    /** The next state and the effects to execute. */
-    public record Result(State state, List<ReplicationEffect> effects) {
+    /**
+     * The next state, the effects to execute, and the operation statuses to write if the effects
+     * succeed.
+     */
+    public record Result(
+            State state, List<ReplicationEffect> effects, List<OperationUpdate> operations) {
         public Result {
             effects = List.copyOf(effects);
+            operations = List.copyOf(operations);
         }
     }
 
@@ -70,7 +80,9 @@ public final class ReplicationReconciler {
                     state,
                     status.equals(before)
                             ? List.of()
-                            : List.of(new ReplicationEffect.UpdateStatus(status)));
+                            : List.of(new ReplicationEffect.UpdateStatus(status)),
+                    OperationDecider.failAll(
+                            view.operations(), "NoPolicy", status.reason(), now.wall()));
         }
         var context = new RecoveryContext(view, view.policy().get().spec(), term, now);
         Map<GroupName, WaitTimers> timersByGroup = new HashMap<>();
@@ -84,19 +96,33 @@ public final class ReplicationReconciler {
             decisions.add(decision);
         }
         if (decisions.isEmpty()) {
-            return new Result(state, List.of());
+            return new Result(state, List.of(), List.of());
         }
         Status before = view.application().status();
         var change =
                 new ProtectionStatusChange(
-                        before, ProtectionStatusBuilder.build(context, before, decisions));
+                        before,
+                        RecoveryRecorder.record(
+                                context,
+                                ProtectionStatusBuilder.build(context, before, decisions),
+                                decisions));
         Optional<Duration> lastStatusUpdate = state.lastStatusUpdate;
         if (isStatusUpdateDue(change, lastStatusUpdate, now)) {
-            effects.add(new ReplicationEffect.UpdateStatus(change.after()));
+            // The record of a move is stored before its grant, so that no crash can lose it.
+            boolean writeAhead =
+                    change.after().recovery().isPresent()
+                            && !change.after().recovery().equals(before.recovery());
+            effects.add(
+                    writeAhead ? 0 : effects.size(),
+                    new ReplicationEffect.UpdateStatus(change.after()));
             effects.addAll(change.events(decisions));
+            RecoveryRecorder.event(before, change.after()).ifPresent(effects::add);
             lastStatusUpdate = Optional.of(now.uptime());
         }
-        return new Result(new State(timersByGroup, lastStatusUpdate), effects);
+        return new Result(
+                new State(timersByGroup, lastStatusUpdate),
+                effects,
+                operations.decide(context, change.after(), decisions));
     }
 
     /**

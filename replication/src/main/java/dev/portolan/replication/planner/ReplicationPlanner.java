@@ -43,7 +43,8 @@ public final class ReplicationPlanner {
      * The input of a selection.
      *
      * @param current the members that already hold a replica, highest priority first
-     * @param preferred the failback target, which gets a replica even beyond the policy's count
+     * @param preferred the target of a planned move, which gets a replica even beyond the policy's
+     *     count
      * @param verdicts the scheduler's verdicts on where the workload could run
      */
     public record Input(
@@ -138,22 +139,15 @@ public final class ReplicationPlanner {
         return domain.isEmpty() ? member.name().value() : domain;
     }
 
-    private Optional<String> rejectionReason(Input input, MemberCluster member, Instant now) {
+    /** Returns the reason why a member cannot hold a replica, apart from its failure domain. */
+    public Optional<String> rejectionReason(Input input, MemberCluster member, Instant now) {
         boolean isCurrentReplica = input.current().contains(member.name());
         if (!member.isReady() && !(isCurrentReplica && isWithinGracePeriod(member, now))) {
             return Optional.of("is not ready");
         }
-        for (ClaimStorage claim : input.claims()) {
-            String className = storageClass(input.policy(), member, claim.storageClass());
-            boolean offered =
-                    member.status().storage().stream()
-                            .anyMatch(offer -> matchesClass(offer, className));
-            if (!offered && !isCurrentReplica) {
-                return Optional.of(
-                        className.isEmpty()
-                                ? "has no default storage class"
-                                : "has no storage class " + className + " for " + claim.claim());
-            }
+        Optional<String> missingClass = missingStorageClass(input.policy(), member, input.claims());
+        if (missingClass.isPresent() && !isCurrentReplica) {
+            return missingClass;
         }
         if (input.verdicts().isEmpty() && !isCurrentReplica) {
             // Without a policy, nothing shows that the application may use this member.
@@ -164,6 +158,22 @@ public final class ReplicationPlanner {
                 .filter(verdict -> !isCurrentReplica && !couldRun(verdict))
                 .map(verdict -> "could not run the workload: " + verdict.reason())
                 .findFirst();
+    }
+
+    /** Describes the first claim whose mapped storage class the member does not offer. */
+    public static Optional<String> missingStorageClass(
+            ReplicationPolicy.Spec policy, MemberCluster member, List<ClaimStorage> claims) {
+        for (ClaimStorage claim : claims) {
+            String className = storageClass(policy, member, claim.storageClass());
+            if (member.status().storage().stream()
+                    .noneMatch(offer -> matchesClass(offer, className))) {
+                return Optional.of(
+                        className.isEmpty()
+                                ? "has no default storage class"
+                                : "has no storage class " + className + " for " + claim.claim());
+            }
+        }
+        return Optional.empty();
     }
 
     private boolean isWithinGracePeriod(MemberCluster member, Instant now) {

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -37,11 +38,30 @@ final class FailoverDecider {
         }
     }
 
-    /** Returns a decision to wait or to fail over, or empty if the primary is not lost. */
+    /**
+     * Returns a decision to wait or to fail over, or empty if the primary is not lost and no
+     * RecoveryOperation asks for a failover.
+     */
     static Optional<GroupDecision> decideIfPrimaryLost(GroupState state) {
-        return state.timers()
-                .primaryLostSince()
-                .map(observedUptime -> decide(state, observedUptime));
+        return RequestedMove.of(state.context().view())
+                .filter(move -> !move.isPlanned() && !move.target().equals(state.grant().primary()))
+                .map(move -> decideRequested(state, move))
+                .or(() ->
+                        state.timers()
+                                .primaryLostSince()
+                                .map(observedUptime -> decide(state, observedUptime)));
+    }
+
+    /** Fails over to an operation's target. The policy's delay and lag limit do not apply. */
+    private static GroupDecision decideRequested(GroupState state, RequestedMove move) {
+        return state.volumeGroupOn(move.target())
+                .filter(_ -> state.hasUsableGeneration(move.target()))
+                .map(replica ->
+                        failOver(
+                                state,
+                                new Candidate(move.target(), replica),
+                                "requested by " + move.operation().orElseThrow()))
+                .orElseGet(() -> waiting(state, move.target() + " reports no complete generation"));
     }
 
     private static GroupDecision decide(GroupState state, Duration observedUptime) {
@@ -63,8 +83,12 @@ final class FailoverDecider {
         }
         return selectSuccessor(state, lostAt)
                 .map(candidate ->
-                        state.stopIfUnfenceable()
-                                .orElseGet(() -> failOver(state, candidate, lostAt, outage)))
+                        failOver(
+                                state,
+                                candidate,
+                                state.grant().primary()
+                                        + " has not been ready for "
+                                        + formatSeconds(outage)))
                 .orElseGet(() ->
                         waiting(
                                 state,
@@ -79,36 +103,32 @@ final class FailoverDecider {
                                                 .orElse("")));
     }
 
-    private static GroupDecision failOver(
-            GroupState state, Candidate candidate, Instant lostAt, Duration outage) {
+    private static GroupDecision failOver(GroupState state, Candidate candidate, String cause) {
+        return state.stopIfUnfenceable().orElseGet(() -> raiseEpoch(state, candidate, cause));
+    }
+
+    private static GroupDecision raiseEpoch(GroupState state, Candidate candidate, String cause) {
         String reason =
                 GrantCause.FAILOVER.formatReason(
-                        state.grant().primary()
-                                + " has not been ready for "
-                                + formatSeconds(outage)
+                        cause
                                 + "; "
                                 + candidate.member()
                                 + " resumes from generation "
                                 + candidate.status().generation()
-                                + ", taken "
                                 + candidate
                                         .status()
                                         .cutTime()
-                                        .map(snapshotTime -> describeAge(snapshotTime, lostAt))
-                                        .orElse("at an unknown time"));
+                                        .map(time ->
+                                                "; "
+                                                        + Recovery.describeOpenLoss(
+                                                                time, state.grant().primary()))
+                                        .orElse(""));
         return state.raiseEpoch(
                 candidate.member(),
                 candidate.status().generation(),
                 reason,
                 ProtectionPhase.FailingOver,
                 new ReplicationEffect.RecordEvent(Severity.Warning, "FailoverStarted", reason));
-    }
-
-    private static String describeAge(Instant snapshotTime, Instant lostAt) {
-        Duration before = Duration.between(snapshotTime, lostAt);
-        return before.isNegative()
-                ? "after it was last ready"
-                : formatSeconds(before) + " before it was last ready";
     }
 
     /**
@@ -127,8 +147,8 @@ final class FailoverDecider {
                 .map(Candidate::new)
                 .filter(candidate -> !candidate.member().equals(grant.primary()))
                 .filter(candidate -> context.view().isReady(candidate.member()))
-// An older status may name a generation that the member has since replaced.
-.filter(candidate -> candidate.status().epochSeen().equals(grant.epoch()))
+                // An older status may name a generation that the member has since replaced.
+                .filter(candidate -> candidate.status().epochSeen().equals(grant.epoch()))
                 .filter(candidate -> GenerationLineage.contains(grant, candidate.status()))
                 .filter(candidate -> isFreshEnough(context, candidate, lostAt))
                 .min(

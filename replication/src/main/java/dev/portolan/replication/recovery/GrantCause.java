@@ -7,23 +7,26 @@ import java.util.Locale;
  * under a new fencing token (epoch). The lower-case name is stored as the prefix of the grant's
  * reason, so that a new leader can tell which transition is in progress.
  */
-enum GrantCause {
+public enum GrantCause {
     FIRST,
     FAILOVER,
     FAILBACK,
-    /** An aborted failback: the same primary resumes in a new epoch. */
+    RELOCATE,
+    /** An aborted planned move: the same primary resumes in a new epoch. */
     RETURN,
     /**
      * A grant recovered after a restore from backup; see {@link
      * dev.portolan.model.volume.EpochStore.Grant#isRestored}.
      */
-    RESTORE;
+    RESTORE,
+    /** The end of protection; see {@link dev.portolan.model.volume.EpochStore.Grant#isReleased}. */
+    RELEASE;
 
-    String formatReason(String detail) {
+    public String formatReason(String detail) {
         return name().toLowerCase(Locale.ROOT) + ": " + detail;
     }
 
-    static GrantCause fromReason(String reason) {
+    public static GrantCause fromReason(String reason) {
         for (GrantCause cause : values()) {
             if (reason.startsWith(cause.name().toLowerCase(Locale.ROOT) + ":")) {
                 return cause;

@@ -94,8 +94,9 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
      */
     ProtectionPhase transitionPhase() {
         return switch (GrantCause.fromReason(grant.reason())) {
-            case FIRST, RESTORE -> ProtectionPhase.Protecting;
+            case FIRST, RESTORE, RELEASE -> ProtectionPhase.Protecting;
             case FAILOVER -> ProtectionPhase.FailingOver;
+            case RELOCATE -> ProtectionPhase.Relocating;
             case FAILBACK, RETURN -> ProtectionPhase.FailingBack;
         };
     }

@@ -3,6 +3,7 @@ package dev.portolan.replication.recovery;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -15,7 +16,8 @@ import java.util.Optional;
  * else the member cluster where the workload was placed. Pure.
  *
  * <p>The primary is the only member that may write the group's volumes. The choice is committed to
- * the Raft log as a grant with the first fencing token (epoch).
+ * the Raft log as a grant with the first fencing token (epoch), or with the next one if the group
+ * was protected before.
  */
 final class InitialGrantDecider {
     private InitialGrantDecider() {}
@@ -68,7 +70,7 @@ final class InitialGrantDecider {
                         List.of(
                                 new ReplicationEffect.RaiseEpoch(
                                         group.name(),
-                                        Epoch.NONE,
+                                        group.released().map(Grant::epoch).orElse(Epoch.NONE),
                                         primary.get(),
                                         Generation.NONE,
                                         reason),

@@ -54,7 +54,7 @@ final class LeaseTermsPlanner {
         }
         // A restore from backup raises every revision, and thus the version, above those issued
         // before.
-long revision = state.group().lease().orElseThrow().revision().value();
+        long revision = state.group().lease().orElseThrow().revision().value();
         long version =
                 Math.max(
                                 revision,
@@ -125,7 +125,11 @@ long revision = state.group().lease().orElseThrow().revision().value();
     static List<Entry> rebuild(GroupState state) {
         Grant grant = state.grant();
         Map<ClusterName, VolumeGroup> volumeGroups = state.group().volumeGroups();
-        if (!grant.isRestored() && volumeGroups.isEmpty() && state.isFirstEpoch()) {
+        // Objects of earlier epochs are left over from a deleted application of the same name.
+        if (GrantCause.fromReason(grant.reason()) == GrantCause.FIRST
+                && volumeGroups.values().stream()
+                        .allMatch(volumeGroup ->
+                                volumeGroup.spec().epoch().compareTo(grant.epoch()) < 0)) {
             return List.of();
         }
         long seconds = state.context().leaseTtl().toSeconds();

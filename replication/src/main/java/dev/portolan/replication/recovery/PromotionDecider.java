@@ -17,6 +17,9 @@ import java.util.Optional;
  * the secondaries carry the new epoch, and so seal the old primary's witnesses. Pure.
  */
 final class PromotionDecider {
+    /** The time that agents get to confirm an epoch before the status asks for an attestation. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(30);
+
     private final ReplicationOptions options;
 
     PromotionDecider(ReplicationOptions options) {
@@ -103,7 +106,7 @@ final class PromotionDecider {
     private GroupDecision awaitConfirmation(GroupState state, LeaseTerms terms, Duration now) {
         Duration waited = now.minus(state.timers().grantedSince().orElse(now));
         Epoch epoch = state.grant().epoch();
-        return waited.compareTo(options.stepDownTimeout()) < 0
+        return waited.compareTo(CONFIRMATION_TIMEOUT) < 0
                 ? state.unfenced(
                         state.transitionPhase(),
                         state.grant().reason()

@@ -13,6 +13,8 @@ public enum ProtectionPhase {
     FailingOver,
     /** The primary role is returning to the preferred member. */
     FailingBack,
+    /** The primary role is moving to another member at the request of a RecoveryOperation. */
+    Relocating,
     /**
      * The primary's cluster is not ready and no failover has started. No other member may write.
      */

@@ -13,6 +13,7 @@ import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,22 +29,22 @@ import java.util.Optional;
  * old primary may still write.
  *
  * <p>This class identifies the stage and delegates to {@link InitialGrantDecider}, {@link
- * PromotionDecider}, {@link SteadyStateDecider}, {@link FailbackDecider}, {@link FailoverDecider}
- * or {@link EpochResync}.
+ * PromotionDecider}, {@link SteadyStateDecider}, {@link PlannedMoveDecider}, {@link
+ * FailoverDecider} or {@link EpochResync}.
  */
 public final class RecoveryDecider {
     private final Duration maxClockDrift;
     private final ReplicationPlanner planner;
     private final PromotionDecider promotion;
     private final SteadyStateDecider steadyState;
-    private final FailbackDecider failback;
+    private final PlannedMoveDecider plannedMove;
 
     public RecoveryDecider(ReplicationOptions options) {
         planner = new ReplicationPlanner(options);
         maxClockDrift = options.maxClockDrift();
         promotion = new PromotionDecider(options);
-        failback = new FailbackDecider(options);
-        steadyState = new SteadyStateDecider(failback);
+        plannedMove = new PlannedMoveDecider(options);
+        steadyState = new SteadyStateDecider(plannedMove);
     }
 
     public GroupDecision decide(RecoveryContext context, GroupView group, WaitTimers timers) {
@@ -92,9 +93,11 @@ public final class RecoveryDecider {
         GroupState state = proof.state();
         ReplicationPlanner.Selection selection = selectReplicas(state);
         Optional<VolumeGroup> promoted = state.promotedVolumeGroup();
-// The version of new terms derives from the revision of the stored Lease.
-boolean needsTerms = state.group().lease().isPresent() && promoted.map(volumeGroup -> isServing(state, volumeGroup))
-                        .orElseGet(() -> PromotionDecider.mayPromote(proof));
+        // The version of new terms derives from the revision of the stored Lease.
+        boolean needsTerms =
+                state.group().lease().isPresent()
+                        && promoted.map(volumeGroup -> isServing(state, volumeGroup))
+                                .orElseGet(() -> PromotionDecider.mayPromote(proof));
         List<VolumeLease.Entry> entries =
                 needsTerms
                         ? LeaseTermsPlanner.withDesiredTerms(
@@ -131,14 +134,14 @@ boolean needsTerms = state.group().lease().isPresent() && promoted.map(volumeGro
     }
 
     /**
-     * Chooses between steady state and failback. A primary that has the role Secondary, or has
-     * taken its final snapshot, was asked to step down for a failback.
+     * Chooses between steady state and a planned move. A primary that has the role Secondary, or
+     * has taken its final snapshot, was asked to step down for one.
      */
     private GroupDecision decideAfterPromotion(
             GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
         return isServing(state, volumeGroup)
                 ? steadyState.decide(state, volumeGroup, specs)
-                : failback.decide(state, volumeGroup, specs);
+                : plannedMove.decide(state, volumeGroup, specs);
     }
 
     private ReplicationPlanner.Selection selectReplicas(GroupState state) {
@@ -146,14 +149,19 @@ boolean needsTerms = state.group().lease().isPresent() && promoted.map(volumeGro
         ClusterName primary = state.grant().primary();
         List<ClusterName> current = new ArrayList<>();
         context.application().status().primary().ifPresent(current::add);
-        context.application().status().replicas().forEach(replica -> current.add(replica.member()));
+        // A member that is still being seeded must not displace one that holds a copy.
+        context.application().status().replicas().stream()
+                .sorted(Comparator.comparing(replica -> !replica.verified()))
+                .forEach(replica -> current.add(replica.member()));
         current.remove(primary);
         return planner.select(
                 new ReplicationPlanner.Input(
                         context.policy(),
                         primary,
                         current.stream().distinct().toList(),
-                        context.application().spec().preferredMember(),
+                        RequestedMove.of(context.view())
+                                .map(RequestedMove::target)
+                                .or(context.application().spec()::preferredMember),
                         context.view().members().values(),
                         state.group().claims(),
                         context.view().verdicts()),

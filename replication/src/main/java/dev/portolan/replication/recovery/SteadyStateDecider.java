@@ -10,17 +10,17 @@ import java.util.Optional;
 
 /**
  * Decides the next step of a volume group whose primary has been promoted: starts a failover or
- * failback if one is due, and otherwise keeps the members' specs up to date. Pure.
+ * planned move if one is due, and otherwise keeps the members' specs up to date. Pure.
  *
  * <p>The primary is the member that the current grant allows to write. It counts as writable once
  * its agent reports so under the grant's fencing token (epoch). The group is Protected once enough
  * other members hold a usable snapshot (generation).
  */
 final class SteadyStateDecider {
-    private final FailbackDecider failback;
+    private final PlannedMoveDecider plannedMove;
 
-    SteadyStateDecider(FailbackDecider failback) {
-        this.failback = failback;
+    SteadyStateDecider(PlannedMoveDecider plannedMove) {
+        this.plannedMove = plannedMove;
     }
 
     GroupDecision decide(GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
@@ -33,9 +33,9 @@ final class SteadyStateDecider {
                 volumeGroup.status().writable()
                         && volumeGroup.status().epochSeen().equals(grant.epoch());
         if (writable) {
-            Optional<GroupDecision> failbackStart = failback.tryBegin(state, specs);
-            if (failbackStart.isPresent()) {
-                return failbackStart.get();
+            Optional<GroupDecision> moveStart = plannedMove.tryBegin(state, specs);
+            if (moveStart.isPresent()) {
+                return moveStart.get();
             }
         }
         List<ReplicationEffect> effects = new ArrayList<>();

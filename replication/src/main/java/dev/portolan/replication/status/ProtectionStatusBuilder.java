@@ -31,6 +31,7 @@ import java.util.Optional;
 public final class ProtectionStatusBuilder {
     private static final String PROTECTED = "Protected";
     private static final String RPO_MET = "RpoMet";
+    private static final String RPO_UNACHIEVABLE = "RpoUnachievable";
     private static final String FENCED = "Fenced";
 
     private ProtectionStatusBuilder() {}
@@ -68,6 +69,7 @@ public final class ProtectionStatusBuilder {
                                 now)
                         .mergeInto(conditions);
         conditions = rpoCondition(context, replicas, now).mergeInto(conditions);
+        conditions = StorageClassCondition.update(conditions, context, decisions);
         conditions =
                 fencedCondition(decisions, primary.or(before::primary).isPresent(), now)
                         .mergeInto(conditions);
@@ -162,7 +164,7 @@ public final class ProtectionStatusBuilder {
                     switch (phase) {
                         case Protected -> 0;
                         case Protecting -> 1;
-                        case FailingBack -> 2;
+                        case FailingBack, Relocating -> 2;
                         case FailingOver -> 3;
                         case Fenced -> 4;
                         case FencingUnverified -> 5;
@@ -202,6 +204,22 @@ public final class ProtectionStatusBuilder {
         }
         Duration lag = Duration.between(snapshotTimes.get(requiredReplicas - 1), now);
         boolean met = lag.compareTo(context.policy().rpoDuration()) <= 0;
+        if (!met
+                && arrivesTooLate(
+                        context.view().application().status(),
+                        snapshotTimes.get(requiredReplicas - 1),
+                        requiredReplicas)) {
+            return Condition.of(
+                    RPO_MET,
+                    false,
+                    RPO_UNACHIEVABLE,
+                    "snapshots are already older than the RPO of "
+                            + context.policy().rpo()
+                            + " when they arrive; the replication lag is "
+                            + lag.toSeconds()
+                            + " s; raise the RPO or the bandwidth",
+                    now);
+        }
         return Condition.of(
                 RPO_MET,
                 met,
@@ -211,5 +229,23 @@ public final class ProtectionStatusBuilder {
                         + " s; the RPO is "
                         + context.policy().rpo(),
                 now);
+    }
+
+    /**
+     * Returns true if a newer snapshot has arrived since the RPO was first missed, without meeting
+     * it.
+     */
+    private static boolean arrivesTooLate(
+            Status before, Instant snapshotTime, int requiredReplicas) {
+        boolean advanced =
+                before.replicas().stream()
+                                .flatMap(replica -> replica.cutTime().stream())
+                                .filter(time -> !time.isBefore(snapshotTime))
+                                .count()
+                        < requiredReplicas;
+        return before.conditions().stream()
+                .filter(condition ->
+                        condition.type().equals(RPO_MET) && condition.status().equals("False"))
+                .anyMatch(condition -> advanced || condition.reason().equals(RPO_UNACHIEVABLE));
     }
 }

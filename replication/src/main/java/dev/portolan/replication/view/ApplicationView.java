@@ -6,9 +6,11 @@ import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * An immutable view of one protected application: the complete input of one reconciliation.
@@ -29,6 +32,7 @@ import java.util.Set;
  *     workload
  * @param members all member clusters, by name
  * @param attestedStopped the former primary that, as a person has attested, no longer writes
+ * @param operations the application's unfinished RecoveryOperations, oldest first
  */
 public record ApplicationView(
         ProtectedApplication application,
@@ -37,11 +41,25 @@ public record ApplicationView(
         List<PlacementVerdict> verdicts,
         Map<ClusterName, MemberCluster> members,
         List<GroupView> groups,
-        Optional<ClusterName> attestedStopped) {
+        Optional<ClusterName> attestedStopped,
+        List<RecoveryOperation> operations) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);
         members = Map.copyOf(members);
         groups = List.copyOf(groups);
+        operations = List.copyOf(operations);
+    }
+
+    /** Creates the view of an application without RecoveryOperations. */
+    public ApplicationView(
+            ProtectedApplication application,
+            Optional<ReplicationPolicy> policy,
+            Optional<Placement> placement,
+            List<PlacementVerdict> verdicts,
+            Map<ClusterName, MemberCluster> members,
+            List<GroupView> groups,
+            Optional<ClusterName> attestedStopped) {
+        this(application, policy, placement, verdicts, members, groups, attestedStopped, List.of());
     }
 
     /**
@@ -52,6 +70,8 @@ public record ApplicationView(
      *     linearizable read that began after the members had responded
      * @param reachable the members that responded to the request for their VolumeGroup
      * @param volumeGroups the VolumeGroup object of each reachable member that has one
+     * @param released the last grant of an earlier application of this name, if there has been no
+     *     grant since
      */
     public record GroupView(
             GroupName name,
@@ -59,11 +79,30 @@ public record ApplicationView(
             Optional<Grant> grant,
             Optional<ObservedLease> lease,
             Set<ClusterName> reachable,
-            Map<ClusterName, VolumeGroup> volumeGroups) {
+            Map<ClusterName, VolumeGroup> volumeGroups,
+            Optional<Grant> released) {
         public GroupView {
             claims = List.copyOf(claims);
             reachable = Set.copyOf(reachable);
             volumeGroups = Map.copyOf(volumeGroups);
+        }
+
+        /** Creates the view from the group's latest grant, which may be a released one. */
+        public GroupView(
+                GroupName name,
+                List<ClaimStorage> claims,
+                Optional<Grant> latest,
+                Optional<ObservedLease> lease,
+                Set<ClusterName> reachable,
+                Map<ClusterName, VolumeGroup> volumeGroups) {
+            this(
+                    name,
+                    claims,
+                    latest.filter(grant -> !grant.isReleased()),
+                    lease,
+                    reachable,
+                    volumeGroups,
+                    latest.filter(Grant::isReleased));
         }
     }
 
@@ -84,6 +123,30 @@ public record ApplicationView(
                 .map(ClusterReplicas::cluster);
     }
 
+    public Optional<RecoveryOperation> runningOperation() {
+        return running(operations);
+    }
+
+    static Optional<RecoveryOperation> running(List<RecoveryOperation> operations) {
+        return operations.stream()
+                .filter(operation -> operation.status().phase() == RecoveryOperation.Phase.Running)
+                .findFirst();
+    }
+
+    /** Returns the epoch of each group that has a grant, by the group's name. */
+    public Map<String, Epoch> grantedEpochs() {
+        return groups.stream()
+                .flatMap(group -> group.grant().stream())
+                .collect(Collectors.toMap(grant -> grant.group().group(), Grant::epoch));
+    }
+
+    /** Returns true if the member is the granted primary of at least one group. */
+    public boolean isGrantedTo(ClusterName member) {
+        return groups.stream()
+                .flatMap(group -> group.grant().stream())
+                .anyMatch(grant -> grant.primary().equals(member));
+    }
+
     public boolean isReady(ClusterName member) {
         MemberCluster cluster = members.get(member);
         return cluster != null && cluster.isReady();
@@ -94,8 +157,6 @@ public record ApplicationView(
      */
     public boolean lacksVolumeApi(ClusterName member) {
         MemberCluster cluster = members.get(member);
-        return cluster != null
-                && !cluster.status().apis().isEmpty()
-                && !cluster.status().apis().contains(VolumeGroup.API);
+        return cluster != null && cluster.lacksApi(VolumeGroup.API);
     }
 }

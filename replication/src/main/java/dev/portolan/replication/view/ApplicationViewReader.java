@@ -16,6 +16,7 @@ import dev.portolan.model.volume.EpochStore;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.workload.WorkloadRef;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -69,15 +71,17 @@ public final class ApplicationViewReader {
             parse(stored, MemberCluster::read)
                     .ifPresent(member -> clusters.put(member.name(), member));
         }
-        ProtectedApplication.Target target = application.spec().workload();
-        var ref =
-                new WorkloadRef(
-                        target.apiVersion(), target.kind(), application.namespace(), target.name());
+        WorkloadRef ref = workloadRef(application);
         Optional<Document> workload = get(workloadKey(ref)).map(StoredObject::content);
         List<GroupView> groups = new ArrayList<>();
         for (ProtectedApplication.Group group : application.spec().groups()) {
             groups.add(readGroup(application, group, workload, clusters));
         }
+        List<RecoveryOperation> operations =
+                unfinishedOperations(application.namespace()).stream()
+                        .filter(operation ->
+                                operation.spec().application().equals(application.name()))
+                        .toList();
         return new ApplicationView(
                 application,
                 get(ResourceKey.of(
@@ -88,7 +92,21 @@ public final class ApplicationViewReader {
                         .orElse(List.of()),
                 clusters,
                 groups,
-                Optional.empty());
+                ApplicationView.running(operations)
+                        .flatMap(operation -> operation.spec().attestStopped()),
+                operations);
+    }
+
+    /** Returns the pending and running operations of one namespace or of all, oldest first. */
+    public List<RecoveryOperation> unfinishedOperations(Namespace namespace) {
+        return store
+                .list(ResourceType.RECOVERY_OPERATIONS, namespace, ReadConsistency.LOCAL)
+                .items()
+                .stream()
+                .filter(stored -> !stored.content().has("status", "completionTime"))
+                .sorted(Comparator.comparing(StoredObject::created))
+                .flatMap(stored -> parse(stored, RecoveryOperation::read).stream())
+                .toList();
     }
 
     /**
@@ -144,6 +162,16 @@ public final class ApplicationViewReader {
     public static ResourceKey volumeGroupKey(GroupName name) {
         return new ResourceKey(
                 ResourceType.VOLUME_GROUPS, name.namespace(), VolumeGroup.objectName(name));
+    }
+
+    public static ResourceKey workloadKey(ProtectedApplication application) {
+        return workloadKey(workloadRef(application));
+    }
+
+    private static WorkloadRef workloadRef(ProtectedApplication application) {
+        ProtectedApplication.Target target = application.spec().workload();
+        return new WorkloadRef(
+                target.apiVersion(), target.kind(), application.namespace(), target.name());
     }
 
     private static ResourceKey workloadKey(WorkloadRef ref) {

@@ -51,7 +51,8 @@ class EpochLedgerTest {
         EpochLedger primary = INITIAL.applySpec(spec(Role.Primary, 4));
         assertThat(primary.nextAction(Optional.of(new Generation(41))))
                 .isEqualTo(new AgentAction.PromoteFromSnapshot(new Generation(41)));
-        assertThat(primary.nextAction(Optional.empty())).isInstanceOf(AgentAction.Wait.class);
+        assertThat(primary.nextAction(Optional.empty()))
+                .isInstanceOf(AgentAction.PromoteInPlace.class);
     }
 
     @Test

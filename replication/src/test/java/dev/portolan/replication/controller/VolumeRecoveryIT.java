@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +50,7 @@ class VolumeRecoveryIT {
             awaitPrimary(federation, "lon", 2);
             await().atMost(TIMEOUT).until(() -> fra.lastDenial().isPresent());
             byte[] original = fra.content();
-            byte[] replicated = Files.readAllBytes(journalOf(federation, "lon"));
+            byte[] replicated = Files.readAllBytes(WriterPod.journalOf(federation, "lon"));
             assertThat(replicated).isNotEmpty();
             assertThat(original).startsWith(replicated);
             assertThat(federation.events())
@@ -65,7 +64,7 @@ class VolumeRecoveryIT {
                         .until(() -> hasGroupDirectory(federation, "fra", "divergence-e1"));
                 awaitPrimary(federation, "fra", 3);
                 await().atMost(TIMEOUT).until(() -> lon.lastDenial().isPresent());
-                byte[] afterFailback = Files.readAllBytes(journalOf(federation, "fra"));
+                byte[] afterFailback = Files.readAllBytes(WriterPod.journalOf(federation, "fra"));
                 assertThat(afterFailback).isEqualTo(lon.content());
             }
             fra.resume();
@@ -214,10 +213,6 @@ class VolumeRecoveryIT {
                 });
     }
 
-    private static Path journalOf(ReplicationTestbed federation, String member) {
-        return federation.member(member).createClaimDirectory(CLAIM).resolve("journal");
-    }
-
     private static boolean hasGroupDirectory(
             ReplicationTestbed federation, String member, String directory) {
         try (Stream<Path> groups = Files.list(federation.dataDirectory(member))) {
@@ -225,84 +220,6 @@ class VolumeRecoveryIT {
             return found.stream().anyMatch(Files::isDirectory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    /** A stand-in for a pod that tries to append a line through the write gate every 10 ms. */
-    private static final class WriterPod implements AutoCloseable {
-        private final ReplicationTestbed federation;
-        private final String member;
-        private final Path file;
-        private final java.util.Set<Epoch> epochs =
-                java.util.concurrent.ConcurrentHashMap.newKeySet();
-        private final Thread writer;
-        private volatile Optional<String> lastDenial = Optional.empty();
-        private volatile boolean paused;
-        private int lineNumber;
-
-        WriterPod(ReplicationTestbed federation, String member) {
-            this.federation = federation;
-            this.member = member;
-            file = journalOf(federation, member);
-            writer = Thread.ofVirtual().start(this::run);
-        }
-
-        private void run() {
-            try {
-                while (true) {
-                    Thread.sleep(10);
-                    if (!paused) {
-                        write();
-                    }
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt(); // The test has ended.
-            }
-        }
-
-        private void write() {
-            WriteGate.Permit permit =
-                    federation.agent(member).gate().tryWrite(SHOP, CLAIM, epoch -> append(epoch));
-            lastDenial =
-                    permit instanceof WriteGate.Denied(String reason)
-                            ? Optional.of(reason)
-                            : Optional.empty();
-        }
-
-        private void append(Epoch epoch) {
-            try {
-                String text = member + " epoch " + epoch + " line " + lineNumber++ + "\n";
-                Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-                epochs.add(epoch);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        Optional<String> lastDenial() {
-            return lastDenial;
-        }
-
-        java.util.Set<Epoch> epochs() {
-            return epochs;
-        }
-
-        byte[] content() throws IOException {
-            return Files.readAllBytes(file);
-        }
-
-        void pause() {
-            paused = true;
-        }
-
-        void resume() {
-            paused = false;
-        }
-
-        @Override
-        public void close() throws InterruptedException {
-            writer.interrupt();
-            writer.join();
         }
     }
 }

@@ -53,6 +53,14 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
         return Optional.ofNullable(objects.get(name));
     }
 
+    List<Document> documents() {
+        return List.copyOf(objects.values());
+    }
+
+    void delete(String name) {
+        objects.remove(name);
+    }
+
     /** Applies a spec, or returns empty if the leader's term is stale, as real members do. */
     synchronized Optional<Document> apply(Document object, Term term) {
         if (term.compareTo(highestTerm) < 0) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A {@link MemberPort} over {@link FakeVolumeMember} instances. Supports only get and apply. */
+/** A {@link MemberPort} over {@link FakeVolumeMember} instances. It holds only VolumeGroups. */
 public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
         implements MemberPort {
     @Override
@@ -36,7 +36,7 @@ public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
             ResourceType type,
             Namespace namespace,
             Map<String, String> labels) {
-        throw new UnsupportedOperationException("replication does not list member objects");
+        return requireReachable(member).documents();
     }
 
     @Override
@@ -50,7 +50,7 @@ public record FakeVolumeMemberPort(Map<ClusterName, FakeVolumeMember> members)
 
     @Override
     public void delete(ClusterName member, ResourceKey key, Term term) {
-        throw new UnsupportedOperationException("replication does not delete member objects");
+        requireReachable(member).delete(key.name());
     }
 
     private FakeVolumeMember requireReachable(ClusterName name) {

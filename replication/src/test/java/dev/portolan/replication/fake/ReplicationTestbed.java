@@ -2,6 +2,8 @@ package dev.portolan.replication.fake;
 
 import static dev.portolan.model.fixture.MemberClusterFixture.aCluster;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.Leadership;
@@ -14,6 +16,7 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -23,6 +26,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.agent.AgentClock;
@@ -44,6 +48,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A replication controller and fake member clusters in one process, with real agents, directories
@@ -158,15 +163,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                    "spec": {"accessModes": ["ReadWriteOnce"],
                     "resources": {"requests": {"storage": "1Gi"}}}}]}}
                 """);
-        put(
-                new ResourceKey(ResourceType.PLACEMENTS, SHOP, "orders-statefulset"),
-                """
-                {"metadata": {"namespace": "shop", "name": "orders-statefulset"},
-                 "spec": {"workload": {"apiVersion": "apps/v1", "kind": "StatefulSet",
-                   "name": "orders"}, "replicas": 1,
-                  "clusters": [{"cluster": "%s", "replicas": 1}]}}
-                """
-                        .formatted(placedOn));
+        place(placedOn);
         put(
                 ResourceKey.of(ResourceType.REPLICATION_POLICIES, "tight"),
                 """
@@ -266,6 +263,75 @@ public final class ReplicationTestbed implements AutoCloseable {
     public ProtectedApplication.Status status() {
         return ProtectedApplication.read(
                         store.get(APPLICATION, ReadConsistency.LOCAL).orElseThrow().content())
+                .status();
+    }
+
+    /** Stores the workload's placement, as the scheduler would. */
+    public void place(String placedOn) {
+        put(
+                new ResourceKey(ResourceType.PLACEMENTS, SHOP, "orders-statefulset"),
+                """
+                {"metadata": {"namespace": "shop", "name": "orders-statefulset"},
+                 "spec": {"workload": {"apiVersion": "apps/v1", "kind": "StatefulSet",
+                   "name": "orders"}, "replicas": 1,
+                  "clusters": [{"cluster": "%s", "replicas": 1}]}}
+                """
+                        .formatted(placedOn));
+    }
+
+    /**
+     * Marks the application as deleted, as the API server does with an object that has finalizers.
+     */
+    public void deleteApplication() {
+        synchronized (store) {
+            store.put(
+                    APPLICATION,
+                    store.get(APPLICATION, ReadConsistency.LOCAL)
+                            .orElseThrow()
+                            .content()
+                            .edit(object ->
+                                    object.withObject("/metadata")
+                                            .put("deletionTimestamp", now().toString())));
+        }
+    }
+
+    /** Changes the spec of the ReplicationPolicy. */
+    public void editPolicy(Consumer<ObjectNode> change) {
+        ResourceKey key = ResourceKey.of(ResourceType.REPLICATION_POLICIES, "tight");
+        store.put(
+                key,
+                store.get(key, ReadConsistency.LOCAL)
+                        .orElseThrow()
+                        .content()
+                        .edit(object -> change.accept(object.withObject("/spec"))));
+    }
+
+    public List<String> conditionReasons() {
+        return status().conditions().stream().map(Condition::reason).toList();
+    }
+
+    public boolean applicationExists() {
+        return store.get(APPLICATION, ReadConsistency.LOCAL).isPresent();
+    }
+
+    public boolean leaseExists() {
+        return store.get(VolumeGroup.leaseKey(GROUP), ReadConsistency.LOCAL).isPresent();
+    }
+
+    /**
+     * Stores a RecoveryOperation for the application, with further spec fields in single quotes.
+     */
+    public void request(String name, String fields) {
+        put(
+                new ResourceKey(ResourceType.RECOVERY_OPERATIONS, SHOP, name),
+                "{'metadata': {'namespace': 'shop', 'name': '%s'}, 'spec': {'application': 'orders', %s}}"
+                        .formatted(name, fields)
+                        .replace('\'', '"'));
+    }
+
+    public RecoveryOperation.Status operation(String name) {
+        var key = new ResourceKey(ResourceType.RECOVERY_OPERATIONS, SHOP, name);
+        return RecoveryOperation.read(store.get(key, ReadConsistency.LOCAL).orElseThrow().content())
                 .status();
     }
 

@@ -82,7 +82,12 @@ public final class SingleWriteStore implements ResourceStore {
             case Write.Update update when conflicts(update.expected(), current) ->
                     new WriteOutcome.Conflict(current, update.expected().orElseThrow());
             case Write.Update update -> commit(update.key(), update.content());
-            case Write.Delete delete -> throw new UnsupportedOperationException("no deletes");
+            case Write.Delete delete when current == null ->
+                    new WriteOutcome.NotFound(delete.key());
+            case Write.Delete delete when conflicts(delete.expected(), current) ->
+                    new WriteOutcome.Conflict(current, delete.expected().orElseThrow());
+            case Write.Delete delete ->
+                    new WriteOutcome.Written(revision, List.of(objects.remove(delete.key())));
         };
     }
 

@@ -40,7 +40,9 @@ final class FencingFixture {
                     "tight",
                     new ProtectedApplication.Target("apps/v1", "StatefulSet", "orders"),
                     List.of(),
-                    Optional.of(new ClusterName("a")));
+                    Optional.of(new ClusterName("a")),
+                    0,
+                    List.of());
 
     private static final Placement PLACEMENT =
             Placement.read(

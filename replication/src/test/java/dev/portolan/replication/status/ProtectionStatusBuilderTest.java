@@ -89,7 +89,8 @@ class ProtectionStatusBuilderTest {
         return new ProtectedApplication(
                 new Namespace("shop"),
                 "orders",
-                new ProtectedApplication.Spec("tight", target, List.of(), Optional.empty()),
+                new ProtectedApplication.Spec(
+                        "tight", target, List.of(), Optional.empty(), 0, List.of()),
                 status);
     }
 

@@ -47,7 +47,9 @@ spec:
                     properties:
                       name: {type: string, pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$", description: The group's name.}
                       pvcSelector: {$ref: dev.portolan.LabelSelector, description: A label selector over the workload's PersistentVolumeClaims.}
-                preferredMember: {$ref: dev.portolan.ClusterName, description: The preferred primary cluster. A failback returns the workload there.}
+                preferredMember: {$ref: dev.portolan.ClusterName, description: "The preferred primary cluster. The workload returns there automatically, unless a RecoveryOperation moved it away."}
+                priority: {type: integer, format: int32, description: The rank when `portolan dr` moves all applications of a member. Higher values move first. Defaults to 0.}
+                dependsOn: {type: array, maxItems: 32, items: {type: string}, description: The ProtectedApplications in this namespace that `portolan dr` moves before this one. Cycles are rejected.}
             status:
               type: object
               description: The observed state of replication.
@@ -55,8 +57,11 @@ spec:
                 primary: {$ref: dev.portolan.ClusterName, description: "The member cluster that has write access, if any."}
                 target: {$ref: dev.portolan.ClusterName, description: The member cluster that becomes primary as soon as the workload's pod runs there.}
                 epoch: {type: integer, format: int64, minimum: 0, description: "The fencing epoch, which increases with each change of primary."}
-                phase: {type: string, enum: ["", Protecting, Protected, FailingOver, FailingBack, Fenced, FencingUnverified], description: The phase of protection or recovery.}
+                phase: {type: string, enum: ["", Protecting, Protected, FailingOver, FailingBack, Relocating, Fenced, FencingUnverified], description: The phase of protection or recovery.}
                 reason: {type: string, description: The reason for the current phase.}
+                recovery: {$ref: dev.portolan.Recovery, description: The move of the primary that is in progress.}
+                lastRecovery: {$ref: dev.portolan.Recovery, description: The latest completed move and its data loss.}
+                failbackSuspended: {$ref: dev.portolan.ClusterName, description: "The preferred member, while automatic failback to it is suspended because a RecoveryOperation moved the primary away."}
                 replicas:
                   type: array
                   description: The state of each copy of the volumes.

@@ -18,7 +18,7 @@ spec:
       additionalPrinterColumns:
         - {name: Type, type: string, jsonPath: .spec.type, description: The type of the operation.}
         - {name: Application, type: string, jsonPath: .spec.application, description: The name of the ProtectedApplication.}
-        - {name: Target, type: string, jsonPath: .spec.target, description: The target member cluster.}
+        - {name: Target, type: string, jsonPath: .status.target, description: The target member cluster.}
         - {name: Phase, type: string, jsonPath: .status.phase, description: The current phase.}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
         - {name: Message, type: string, priority: 1, jsonPath: .status.message, description: The latest status message.}
@@ -30,26 +30,29 @@ spec:
           properties:
             spec:
               type: object
-              description: The requested operation.
+              description: The requested operation. Immutable.
               required: [application, type]
               properties:
                 application: {type: string, description: The ProtectedApplication in the same namespace.}
-                type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore], description: Failover replaces a lost primary. Relocate is a planned move. Failback returns to the preferred member. Drill tests recovery while the primary keeps running. Restore returns to an older snapshot.}
-                target: {$ref: dev.portolan.ClusterName, description: The target member cluster. Defaults to the one with the best copy.}
-                expectedEpoch: {type: integer, format: int64, minimum: 0, description: A precondition. The operation is rejected if the application has a different epoch.}
-                acceptDataLoss: {type: boolean, default: false, description: Whether to proceed even if writes made after the latest copy would be lost.}
-                generation: {type: integer, format: int64, minimum: 1, description: The snapshot generation from which Restore and Drill start. Defaults to the latest.}
+                type: {type: string, enum: [Failover, Relocate, Failback], description: "Failover promotes a replica without the primary's help. Relocate is a planned move without loss. Failback relocates to the preferred member, or else to the previous primary."}
+                target: {$ref: dev.portolan.ClusterName, description: "The new primary. Except for a Failback, defaults to the ready member with the newest copy. Requires the verb place on that member."}
+                expectedEpoch: {type: integer, format: int64, minimum: 0, description: A precondition. The operation fails if the application has a different epoch.}
+                acceptDataLoss: {type: boolean, default: false, description: "Must be true for a Failover, which loses the writes made after the target's copy."}
+                attestStopped: {$ref: dev.portolan.ClusterName, description: "For a Failover, a member on which you have verified that the application has stopped and cannot restart. Replaces the proof of fencing. Requires the verb attest on that member."}
             status:
               type: object
               description: The progress of the operation.
               properties:
-                phase: {type: string, enum: ["", Pending, Running, Succeeded, Failed], description: The current phase.}
+                phase: {type: string, enum: [Pending, Running, Succeeded, Failed], description: The current phase.}
                 message: {type: string, description: A description of the latest step or of what the operation is waiting for.}
+                target: {$ref: dev.portolan.ClusterName, description: "The new primary, fixed when the operation starts."}
+                startEpochs: {type: object, additionalProperties: {type: integer, format: int64}, description: The epoch of each volume group when the operation started.}
                 startTime: {type: string, format: date-time, description: The time at which the operation started.}
                 completionTime: {type: string, format: date-time, description: The time at which the operation ended.}
+                recovery: {$ref: dev.portolan.Recovery, description: The completed move and its data loss.}
                 conditions:
                   type: array
-                  description: The operation's conditions.
+                  description: "The condition Succeeded, whose reason names the current step or the cause of a failure."
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}

@@ -316,3 +316,18 @@ io.x-k8s.multicluster.ServicePort:
     protocol: {type: string, enum: [TCP, UDP, SCTP], default: TCP, description: The transport protocol.}
     appProtocol: {type: string, description: "The application protocol, such as kubernetes.io/h2c."}
     port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The port's number.}
+dev.portolan.Recovery:
+  type: object
+  description: One move of a protected application's primary, with the bounds of its data loss. A planned move has no loss fields.
+  required: [type, from, to, startTime]
+  properties:
+    type: {type: string, enum: [Failover, Relocate, Failback], description: The kind of move.}
+    from: {type: string, description: The old primary.}
+    to: {type: string, description: The new primary.}
+    epoch: {type: integer, format: int64, minimum: 0, description: The fencing epoch of the new primary.}
+    generation: {type: integer, format: int64, minimum: 0, description: The snapshot from which the new primary starts.}
+    lostAfter: {type: string, format: date-time, description: The time of that snapshot. No write acknowledged before it is lost.}
+    lostUntil: {type: string, format: date-time, description: The latest time at which the old primary can have written.}
+    maxLossSeconds: {type: integer, format: int64, minimum: 0, description: "The time from lostAfter to lostUntil, rounded up."}
+    startTime: {type: string, format: date-time, description: The time at which the old primary was found not ready or was asked to stop.}
+    durationSeconds: {type: integer, format: int64, minimum: 0, description: "The time from the start until the new primary was writable, rounded up."}

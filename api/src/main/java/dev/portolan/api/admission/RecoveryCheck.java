@@ -1,0 +1,56 @@
+package dev.portolan.api.admission;
+
+import dev.portolan.api.kube.protocol.StatusCause;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOrder;
+
+import java.util.stream.Stream;
+
+/**
+ * An admission check for disaster recovery. The spec of a RecoveryOperation is immutable, because
+ * it was authorized once. The dependencies of ProtectedApplications have no cycle, which would
+ * otherwise be found only during an outage.
+ */
+final class RecoveryCheck implements AdmissionCheck {
+    @Override
+    public Review review(Input input) {
+        if (input.hasType(ResourceType.RECOVERY_OPERATIONS)
+                && input.oldObject()
+                        .filter(old -> !old.at("spec").equals(input.object().at("spec")))
+                        .isPresent()) {
+            return Review.denied(
+                    StatusCause.forbidden(
+                            "spec", "field is immutable; create another RecoveryOperation"));
+        }
+        return input.hasType(ResourceType.PROTECTED_APPLICATIONS)
+                        && input.object().has("spec", "dependsOn")
+                ? reviewDependencies(input)
+                : Review.ALLOWED;
+    }
+
+    private static Review reviewDependencies(Input input) {
+        Document object = input.object();
+        Stream<Document> others =
+                input
+                        .objectLister()
+                        .list(ResourceType.PROTECTED_APPLICATIONS, object.namespace())
+                        .stream()
+                        .filter(other -> !other.name().equals(object.name()));
+        try {
+            var _ =
+                    RecoveryOrder.waves(
+                            Stream.concat(others, Stream.of(object))
+                                    .map(ProtectedApplication::read)
+                                    .toList());
+            return Review.ALLOWED;
+        } catch (DocumentException e) {
+            return Review.ALLOWED; // ModelDecodingCheck reports an unreadable application.
+        } catch (IllegalArgumentException e) {
+            return Review.denied(
+                    StatusCause.invalid("spec.dependsOn", String.valueOf(e.getMessage())));
+        }
+    }
+}

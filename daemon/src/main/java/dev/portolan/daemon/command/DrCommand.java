@@ -1,0 +1,209 @@
+package dev.portolan.daemon.command;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.daemon.recovery.ProtectionReport;
+import dev.portolan.daemon.recovery.RecoveryClient;
+import dev.portolan.daemon.recovery.RecoveryPlan;
+import dev.portolan.daemon.recovery.RecoveryRun;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.RecoveryOperation;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code portolan dr}: shows and moves the primaries of applications with replicated volumes. */
+@Command(name = "dr", description = "Shows and recovers applications whose volumes are replicated.")
+public final class DrCommand {
+    @Spec private CommandSpec spec;
+    @Mixin private ControlAccessOptions server;
+
+    /** The option that chooses the new primary. */
+    static final class TargetOption {
+        @Option(
+                names = "--to",
+                paramLabel = "MEMBER",
+                description =
+                        "The new primary (default: the replica with the newest copy; for a"
+                                + " failback, the preferred member or else the previous primary).")
+        private @Nullable ClusterName member;
+    }
+
+    /** The options of the commands that move a primary. */
+    static final class MoveOptions {
+        @Mixin private ApplicationSelection selection = new ApplicationSelection();
+        @Mixin private TargetOption target = new TargetOption();
+        @Mixin private OutputOptions output = new OutputOptions();
+
+        @Option(
+                names = {"-y", "--yes"},
+                description = "Proceeds without asking.")
+        private boolean yes;
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "SECONDS",
+                description =
+                        "The time to wait for each wave (default: ${DEFAULT-VALUE}). Its operations"
+                                + " continue after a timeout.")
+        private int timeoutSeconds = 1800;
+    }
+
+    /** The JSON output of a move. */
+    record MoveResult(RecoveryPlan plan, List<RecoveryRun.Outcome> outcomes) {}
+
+    @Command(
+            name = "status",
+            description =
+                    "Shows each application's primary, the age of its copies, and its last"
+                            + " recovery.")
+    void status(@Mixin ApplicationSelection selection, @Mixin OutputOptions output) {
+        UserKubeconfig config = server.kubeconfig();
+        try (ControlClient control = new ControlClient(config)) {
+            var report = new ProtectionReport(selection.find(new RecoveryClient(control), config));
+            print(out(), output.render(report, report.text(Instant.now())));
+        }
+    }
+
+    @Command(
+            name = "plan",
+            description =
+                    "Shows the order, targets and expected loss of a move, and changes nothing."
+                            + " Exits with 1 if an application cannot move.")
+    int plan(
+            @Mixin ApplicationSelection selection,
+            @Mixin TargetOption target,
+            @Option(
+                            names = "--type",
+                            paramLabel = "failover|relocate|failback",
+                            defaultValue = "failover",
+                            description = "The move to plan (default: failover).")
+                    RecoveryOperation.Type type,
+            @Mixin OutputOptions output) {
+        UserKubeconfig config = server.kubeconfig();
+        try (ControlClient control = new ControlClient(config)) {
+            var client = new RecoveryClient(control);
+            RecoveryPlan plan =
+                    RecoveryPlan.of(
+                            type,
+                            selection.require(client, config),
+                            Optional.ofNullable(target.member),
+                            client.readyMembers());
+            print(out(), output.render(plan, plan.report(Instant.now())));
+            return plan.hasProblems() ? 1 : 0;
+        }
+    }
+
+    @Command(
+            name = "failover",
+            description =
+                    "Fences the primary and starts the application from a replica. Writes since the"
+                            + " replica's last snapshot are lost.")
+    int failover(
+            @Mixin MoveOptions options,
+            @Option(
+                            names = "--attest-stopped",
+                            paramLabel = "MEMBER",
+                            description =
+                                    "Declares that the application has stopped on this member and"
+                                            + " cannot restart there. If that is false, two members"
+                                            + " write at once.")
+                    Optional<ClusterName> attestStopped)
+            throws InterruptedException, IOException {
+        return move(RecoveryOperation.Type.Failover, options, attestStopped);
+    }
+
+    @Command(
+            name = "relocate",
+            description =
+                    "Moves a running application to another member without loss, and suspends"
+                            + " automatic failback.")
+    int relocate(@Mixin MoveOptions options) throws InterruptedException, IOException {
+        return move(RecoveryOperation.Type.Relocate, options, Optional.empty());
+    }
+
+    @Command(
+            name = "failback",
+            description =
+                    "Moves a running application back to its preferred member, or else its previous"
+                            + " primary, without loss.")
+    int failback(@Mixin MoveOptions options) throws InterruptedException, IOException {
+        return move(RecoveryOperation.Type.Failback, options, Optional.empty());
+    }
+
+    private int move(
+            RecoveryOperation.Type type, MoveOptions options, Optional<ClusterName> attestStopped)
+            throws InterruptedException, IOException {
+        UserKubeconfig config = server.kubeconfig();
+        PrintWriter progress = options.output.isJson() ? spec.commandLine().getErr() : out();
+        try (ControlClient control = new ControlClient(config)) {
+            var client = new RecoveryClient(control);
+            RecoveryPlan plan =
+                    RecoveryPlan.of(
+                            type,
+                            options.selection.require(client, config),
+                            Optional.ofNullable(options.target.member),
+                            client.readyMembers());
+            print(progress, plan.report(Instant.now()));
+            if (plan.movesNothing()) {
+                throw new ClientException("no application can move; nothing was changed");
+            }
+            attestStopped.ifPresent(member ->
+                    print(
+                            progress,
+                            "You attest that these applications have stopped on "
+                                    + member
+                                    + " and cannot restart there. Portolan does not check this."));
+            if (!options.yes) {
+                confirm(progress);
+            }
+            List<RecoveryRun.Outcome> outcomes =
+                    new RecoveryRun(client, progress, Duration.ofSeconds(options.timeoutSeconds))
+                            .execute(plan, attestStopped);
+            long moved = outcomes.stream().filter(RecoveryRun.Outcome::succeeded).count();
+            print(
+                    out(),
+                    options.output.render(
+                            new MoveResult(plan, outcomes),
+                            moved + " of " + outcomes.size() + " succeeded"));
+            return moved == outcomes.size() ? 0 : 1;
+        }
+    }
+
+    private static void confirm(PrintWriter prompt) throws IOException {
+        prompt.print("Proceed? [y/N] ");
+        prompt.flush();
+        String answer =
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                        .readLine();
+        if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+            throw new ClientException(
+                    "not confirmed, so nothing was changed; in a script, pass --yes");
+        }
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    private static void print(PrintWriter writer, String text) {
+        writer.println(text);
+        writer.flush();
+    }
+}

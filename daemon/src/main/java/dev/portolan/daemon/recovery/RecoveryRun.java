@@ -1,0 +1,193 @@
+package dev.portolan.daemon.recovery;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RecoveryOperation;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Executes a {@link RecoveryPlan}: creates the RecoveryOperations of one wave, prints their
+ * progress until they have ended, and goes on to the next. A failure skips only the application's
+ * dependents. Use an instance once, from one thread.
+ */
+public final class RecoveryRun {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    private final RecoveryClient client;
+    private final PrintWriter progress;
+    private final Duration waveTimeout;
+    private final long startNanos = System.nanoTime();
+    private final Map<String, Outcome> outcomes = new LinkedHashMap<>();
+    private final Map<String, String> lastPrinted = new HashMap<>();
+
+    /**
+     * The result for one application.
+     *
+     * @param application the application as {@code NAMESPACE/NAME}
+     * @param operation the name of the RecoveryOperation; empty if none was created
+     */
+    public record Outcome(
+            String application,
+            String operation,
+            boolean succeeded,
+            String message,
+            Optional<Recovery> recovery) {}
+
+    public RecoveryRun(RecoveryClient client, PrintWriter progress, Duration waveTimeout) {
+        this.client = client;
+        this.progress = progress;
+        this.waveTimeout = waveTimeout;
+    }
+
+    /** Runs the plan, and returns one outcome per move in the order in which they ended. */
+    public List<Outcome> execute(RecoveryPlan plan, Optional<ClusterName> attestStopped)
+            throws InterruptedException {
+        Map<Integer, List<RecoveryPlan.Move>> waves =
+                plan.moves().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        RecoveryPlan.Move::wave,
+                                        TreeMap::new,
+                                        Collectors.toList()));
+        for (List<RecoveryPlan.Move> wave : waves.values()) {
+            List<RecoveryOperation> running = new ArrayList<>();
+            wave.forEach(move -> start(plan.type(), move, attestStopped).ifPresent(running::add));
+            await(running);
+        }
+        return List.copyOf(outcomes.values());
+    }
+
+    private Optional<RecoveryOperation> start(
+            RecoveryOperation.Type type,
+            RecoveryPlan.Move move,
+            Optional<ClusterName> attestStopped) {
+        String application = move.qualifiedName();
+        String problem =
+                move.dependsOn().stream()
+                        .filter(name ->
+                                outcomes.containsKey(name) && !outcomes.get(name).succeeded())
+                        .map(name -> "it depends on " + name + ", which did not move")
+                        .findFirst()
+                        .orElse(move.problem());
+        if (!problem.isEmpty()) {
+            fail(application, "", problem);
+            return Optional.empty();
+        }
+        try {
+            // An automatic failover may have made this very move since the plan was shown.
+            ProtectedApplication.Status status =
+                    client.application(move.namespace(), move.application()).status();
+            Epoch expected = status.primary().equals(move.to()) ? status.epoch() : move.epoch();
+            RecoveryOperation operation =
+                    client.create(
+                            move.namespace(),
+                            new RecoveryOperation.Spec(
+                                    move.application(),
+                                    type,
+                                    move.to(),
+                                    Optional.of(expected),
+                                    type == RecoveryOperation.Type.Failover,
+                                    attestStopped));
+            print(application, "created recoveryoperation/" + operation.name());
+            return Optional.of(operation);
+        } catch (ClientException e) {
+            fail(application, "", String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private void await(List<RecoveryOperation> running) throws InterruptedException {
+        Duration deadline = elapsed().plus(waveTimeout);
+        while (!running.isEmpty() && elapsed().compareTo(deadline) < 0) {
+            Thread.sleep(POLL_INTERVAL);
+            running.removeIf(this::poll);
+        }
+        for (RecoveryOperation operation : running) {
+            fail(
+                    applicationOf(operation),
+                    operation.name(),
+                    "not finished after %d s; it continues: kubectl get recoveryoperation %s -n %s -o wide --watch"
+                            .formatted(
+                                    waveTimeout.toSeconds(),
+                                    operation.name(),
+                                    operation.namespace()));
+        }
+    }
+
+    /** Prints an operation's progress, and returns true if it has ended. */
+    private boolean poll(RecoveryOperation operation) {
+        String application = applicationOf(operation);
+        Optional<RecoveryOperation.Status> found;
+        try {
+            found = client.refresh(operation).map(RecoveryOperation::status);
+        } catch (ClientException e) {
+            // The operation survives a leader change, so the command waits through it too.
+            print(application, "retrying: " + e.getMessage());
+            return false;
+        }
+        if (found.isEmpty()) {
+            fail(application, operation.name(), "the operation was deleted");
+            return true;
+        }
+        RecoveryOperation.Status status = found.get();
+        if (status.phase() != RecoveryOperation.Phase.Pending) {
+            print(
+                    application,
+                    (status.phase() == RecoveryOperation.Phase.Failed ? "Failed: " : "")
+                            + status.reason()
+                            + ": "
+                            + status.message());
+        }
+        if (status.hasEnded()) {
+            outcomes.put(
+                    application,
+                    new Outcome(
+                            application,
+                            operation.name(),
+                            status.phase() == RecoveryOperation.Phase.Succeeded,
+                            status.message(),
+                            status.recovery()));
+        }
+        return status.hasEnded();
+    }
+
+    private void fail(String application, String operation, String message) {
+        print(application, "Failed: " + message);
+        outcomes.put(
+                application, new Outcome(application, operation, false, message, Optional.empty()));
+    }
+
+    /**
+     * Prints a line, unless it differs from the previous one only in numbers, as a countdown does.
+     */
+    private void print(String application, String text) {
+        String shape = text.replaceAll("\\d+", "");
+        if (!shape.equals(lastPrinted.put(application, shape))) {
+            progress.printf(
+                    Locale.ROOT, "%4d s  %s  %s%n", elapsed().toSeconds(), application, text);
+            progress.flush();
+        }
+    }
+
+    private static String applicationOf(RecoveryOperation operation) {
+        return operation.namespace() + "/" + operation.spec().application();
+    }
+
+    private Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+}

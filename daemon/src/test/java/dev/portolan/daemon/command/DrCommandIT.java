@@ -1,0 +1,178 @@
+package dev.portolan.daemon.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.command.CliFixture.CommandResult;
+import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.daemon.recovery.RecoveryClient;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.simulator.SimulatedFleetSpec;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Tests {@code portolan dr} against a running federation of simulated members. */
+@Timeout(200)
+class DrCommandIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int NETWORK_OCTET = 39;
+    private static final Namespace SHOP = Namespace.of("shop");
+
+    private static final String POLICIES =
+            """
+            apiVersion: portolan.dev/v1alpha1
+            kind: ReplicationPolicy
+            metadata: {name: manual}
+            spec: {rpo: 5s, spreadBy: cluster, fencing: {leaseTtl: 4s}}
+            """;
+
+    private static final String APPLICATION =
+            """
+            apiVersion: portolan.dev/v1alpha1
+            kind: ProtectedApplication
+            metadata: {name: %1$s}
+            spec:
+              policyRef: manual
+              preferredMember: %2$s
+              dependsOn: [%3$s]
+              workload: {apiVersion: apps/v1, kind: StatefulSet, name: %1$s}
+            ---
+            apiVersion: portolan.dev/v1alpha1
+            kind: PlacementPolicy
+            metadata: {name: %1$s}
+            spec:
+              resourceSelectors: [{apiVersion: apps/v1, kind: StatefulSet, name: %1$s}]
+              replicas: {mode: Divide, division: Pack}
+            ---
+            apiVersion: apps/v1
+            kind: StatefulSet
+            metadata: {name: %1$s}
+            spec:
+              serviceName: %1$s
+              selector: {matchLabels: {app: %1$s}}
+              template:
+                metadata:
+                  labels: {app: %1$s}
+                  annotations: {simulator.portolan.dev/journal: data}
+                spec:
+                  containers:
+                    - name: main
+                      image: registry.example.org/db:1
+                      volumeMounts: [{name: data, mountPath: /data}]
+              volumeClaimTemplates:
+                - metadata: {name: data}
+                  spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+            """;
+
+    @Test
+    void movesApplicationsInOrderAndReportsTheLoss() throws Exception {
+        SimulatedFleetSpec fleet = SimulatedFleetSpec.demo().first(2).onFreePorts(NETWORK_OCTET);
+        try (TestFederation federation = TestFederation.start(fleet, 1)) {
+            String home = fleet.members().getFirst().name().value();
+            String away = fleet.members().getLast().name().value();
+            federation.apply(Namespace.NONE, POLICIES);
+            federation.apply(
+                    Namespace.NONE, "{apiVersion: v1, kind: Namespace, metadata: {name: shop}}");
+            federation.apply(SHOP, APPLICATION.formatted("db", home, ""));
+            federation.apply(SHOP, APPLICATION.formatted("cart", home, "db"));
+            awaitProtected(federation, "db", home);
+            awaitProtected(federation, "cart", home);
+
+            assertThat(dr(federation, 0, "plan", "--from", home).out())
+                    .containsSubsequence(
+                            "1", "shop/db", away, "writes acknowledged after", "2", "shop/cart");
+            assertThat(dr(federation, 1, "failover", "db", "--to", "nowhere", "--yes").out())
+                    .contains("nowhere is not a ready member");
+
+            assertThat(dr(federation, 0, "relocate", "--from", home, "--yes").out())
+                    .containsSubsequence(
+                            "shop/db  Completed: relocate",
+                            "nothing is lost",
+                            "shop/cart  created",
+                            "2 of 2 succeeded");
+            assertThat(dr(federation, 0, "status").out())
+                    .contains("Automatic failback to " + home + " is suspended");
+
+            assertThat(dr(federation, 0, "failback", "db", "--yes").out())
+                    .contains("failback from " + away + " to " + home);
+            awaitProtected(federation, "db", home);
+
+            Document result =
+                    Document.parse(
+                            dr(federation, 0, "failover", "db", "--yes", "-o", "json").out());
+            Recovery recovery = status(federation, "db").lastRecovery().orElseThrow();
+            assertThat(recovery.maxLossSeconds().orElseThrow()).isPositive();
+            assertThat(result.items("outcomes").getFirst().path("message").asText())
+                    .isEqualTo(recovery.describe());
+            assertThat(dr(federation, 0, "status", "db").out()).contains(recovery.describe());
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation
+                                    .warnings(SHOP, "db", "Recovered")
+                                    .contains(recovery.describe()));
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(metrics(federation))
+                                    .containsPattern(
+                                            "portolan_dr_lag_seconds\\{application=\"cart\",member=\""
+                                                    + home)
+                                    .contains(
+                                            "portolan_dr_rpo_target_seconds{application=\"db\",namespace=\"shop\"}"
+                                                + " 5.0",
+                                            "portolan_dr_last_recovery_max_loss_seconds{application=\"db\",namespace=\"shop\",type=\"Failover\"}"
+                                                + " "
+                                                    + recovery.maxLossSeconds().orElseThrow()));
+
+            String namespace = "/api/v1/namespaces/shop";
+            ControlClient.require(federation.client().send("DELETE", namespace, "", ""), "delete");
+            await().atMost(TIMEOUT).until(() -> federation.client().find(namespace).isEmpty());
+        }
+    }
+
+    private static String metrics(TestFederation federation) throws IOException {
+        try (var client =
+                new KubernetesClientBuilder()
+                        .withConfig(
+                                Config.fromKubeconfig(Files.readString(federation.kubeconfig())))
+                        .build()) {
+            return client.raw("/metrics");
+        }
+    }
+
+    private static void awaitProtected(TestFederation federation, String name, String primary) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> {
+                    ProtectedApplication.Status status = status(federation, name);
+                    assertThat(status.phase()).as("%s", status).isEqualTo("Protected");
+                    assertThat(status.primary()).contains(new ClusterName(primary));
+                });
+    }
+
+    private static ProtectedApplication.Status status(TestFederation federation, String name) {
+        return new RecoveryClient(federation.client()).application(SHOP, name).status();
+    }
+
+    private static CommandResult dr(TestFederation federation, int exitCode, String... arguments) {
+        List<String> line = new ArrayList<>(List.of("dr"));
+        line.addAll(List.of(arguments));
+        line.addAll(List.of("-n", "shop", "--kubeconfig", federation.kubeconfig().toString()));
+        CommandResult result = CliFixture.run(line.toArray(String[]::new));
+        assertThat(result.exitCode()).as("%s", result).isEqualTo(exitCode);
+        return result;
+    }
+}

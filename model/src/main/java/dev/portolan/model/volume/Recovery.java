@@ -1,0 +1,170 @@
+package dev.portolan.model.volume;
+
+import dev.portolan.model.cluster.ClusterName;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * One move of a protected application's primary to another member, with the bounds of the data that
+ * it lost. Planned moves have no loss fields.
+ *
+ * @param epoch the fencing epoch of the new primary
+ * @param generation the snapshot from which the new primary starts
+ * @param lostAfter the time of that snapshot; no write acknowledged before it is lost
+ * @param lostUntil the latest time at which the old primary can have written; empty until it is
+ *     fenced
+ * @param maxLossSeconds the time between those two, rounded up
+ * @param startTime the time at which the old primary was found not ready or was asked to stop
+ * @param durationSeconds the time from the start until the new primary was writable, rounded up
+ */
+public record Recovery(
+        RecoveryOperation.Type type,
+        ClusterName from,
+        ClusterName to,
+        Epoch epoch,
+        Generation generation,
+        Optional<Instant> lostAfter,
+        Optional<Instant> lostUntil,
+        Optional<Long> maxLossSeconds,
+        Instant startTime,
+        Optional<Long> durationSeconds) {
+    public Recovery {
+        epoch = epoch == null ? Epoch.NONE : epoch;
+        generation = generation == null ? Generation.NONE : generation;
+        lostAfter = lostAfter == null ? Optional.empty() : lostAfter;
+        lostUntil = lostUntil == null ? Optional.empty() : lostUntil;
+        maxLossSeconds = maxLossSeconds == null ? Optional.empty() : maxLossSeconds;
+        durationSeconds = durationSeconds == null ? Optional.empty() : durationSeconds;
+    }
+
+    /** Returns a move that has just started, and for which no epoch has been granted yet. */
+    public static Recovery started(
+            RecoveryOperation.Type type, ClusterName from, ClusterName to, Instant startTime) {
+        return new Recovery(
+                type,
+                from,
+                to,
+                Epoch.NONE,
+                Generation.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                startTime,
+                Optional.empty());
+    }
+
+    /** Returns this move with the grant that it has reached. */
+    public Recovery granted(ClusterName primary, Epoch newEpoch, Generation floor) {
+        return new Recovery(
+                type,
+                from,
+                primary,
+                newEpoch,
+                floor,
+                lostAfter,
+                lostUntil,
+                maxLossSeconds,
+                startTime,
+                durationSeconds);
+    }
+
+    /**
+     * Returns this move as a failover to a snapshot of the given time. If it has failed over
+     * before, as with several volume groups or a lost successor, the older snapshot bounds the
+     * loss.
+     */
+    public Recovery failedOver(Instant snapshotTime) {
+        return new Recovery(
+                RecoveryOperation.Type.Failover,
+                from,
+                to,
+                epoch,
+                generation,
+                lostAfter.filter(snapshotTime::isAfter).or(() -> Optional.of(snapshotTime)),
+                Optional.empty(),
+                Optional.empty(),
+                startTime,
+                durationSeconds);
+    }
+
+    /** Closes the loss interval, if it is open, because no earlier primary can write any more. */
+    public Recovery fencedAt(Instant now) {
+        if (lostAfter.isEmpty() || lostUntil.isPresent()) {
+            return this;
+        }
+        return new Recovery(
+                type,
+                from,
+                to,
+                epoch,
+                generation,
+                lostAfter,
+                Optional.of(now),
+                Optional.of(secondsBetween(lostAfter.get(), now)),
+                startTime,
+                durationSeconds);
+    }
+
+    /** Returns this move as completed: the new primary is writable. */
+    public Recovery completedAt(Instant now) {
+        return new Recovery(
+                        type,
+                        from,
+                        to,
+                        epoch,
+                        generation,
+                        lostAfter,
+                        lostUntil,
+                        maxLossSeconds,
+                        startTime,
+                        Optional.of(secondsBetween(startTime, now)))
+                .fencedAt(now);
+    }
+
+    /** Returns the sentence with which events, the log and the command line report this move. */
+    public String describe() {
+        return "%s from %s to %s%s; %s"
+                .formatted(
+                        type.name().toLowerCase(Locale.ROOT),
+                        from,
+                        to,
+                        durationSeconds
+                                .map(seconds ->
+                                        " took %d s (epoch %s, generation %s)"
+                                                .formatted(seconds, epoch, generation))
+                                .orElse(" is in progress"),
+                        describeLoss());
+    }
+
+    private String describeLoss() {
+        if (lostAfter.isEmpty()) {
+            return "nothing is lost";
+        }
+        if (lostUntil.isEmpty() || maxLossSeconds.isEmpty()) {
+            return describeOpenLoss(lostAfter.get(), from);
+        }
+        return "at most %d s of writes are lost: those acknowledged between %s and %s"
+                .formatted(
+                        maxLossSeconds.get(),
+                        roundDown(lostAfter.get()),
+                        roundDown(lostUntil.get().plusNanos(999_999)));
+    }
+
+    /** Describes the loss of a failover whose old primary may still be writing. */
+    public static String describeOpenLoss(Instant snapshotTime, ClusterName oldPrimary) {
+        return "writes acknowledged after %s are lost, until %s is fenced"
+                .formatted(roundDown(snapshotTime), oldPrimary);
+    }
+
+    private static Instant roundDown(Instant time) {
+        return time.truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    private static long secondsBetween(Instant start, Instant end) {
+        return Math.max(0, Duration.between(start, end).plusNanos(999_999_999).toSeconds());
+    }
+}

@@ -1,0 +1,187 @@
+package dev.portolan.model.volume;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A request to move the primary of a ProtectedApplication to another member ({@code
+ * portolan.dev/v1alpha1 RecoveryOperation}). It runs once, and its spec is immutable.
+ */
+public record RecoveryOperation(Namespace namespace, String name, Spec spec, Status status) {
+    public static final String KIND = "RecoveryOperation";
+
+    /** The RBAC verb on a MemberCluster that {@code spec.attestStopped} requires. */
+    public static final String ATTEST_VERB = "attest";
+
+    /** The condition that is Unknown while the operation runs, and then True or False. */
+    public static final String SUCCEEDED = "Succeeded";
+
+    public enum Type {
+        /** Promotes a replica without the primary's help, and loses the unreplicated writes. */
+        Failover,
+        /** Stops the primary, sends its final snapshot, and then promotes the target. */
+        Relocate,
+        /** Relocates to the preferred member, or else to the previous primary. */
+        Failback
+    }
+
+    public enum Phase {
+        Pending,
+        Running,
+        Succeeded,
+        Failed
+    }
+
+    /**
+     * The requested move.
+     *
+     * @param application the name of a ProtectedApplication in the same namespace
+     * @param target the new primary; by default {@link ProtectedApplication#defaultTarget}
+     * @param expectedEpoch a precondition on the application's {@code status.epoch}
+     * @param acceptDataLoss must be true for a failover
+     * @param attestStopped a member on which, as the author has verified, the application has
+     *     stopped and cannot restart; replaces the proof of fencing for that member
+     */
+    public record Spec(
+            String application,
+            Type type,
+            Optional<ClusterName> target,
+            Optional<Epoch> expectedEpoch,
+            boolean acceptDataLoss,
+            Optional<ClusterName> attestStopped) {
+        public Spec {
+            target = target == null ? Optional.empty() : target;
+            expectedEpoch = expectedEpoch == null ? Optional.empty() : expectedEpoch;
+            attestStopped = attestStopped == null ? Optional.empty() : attestStopped;
+            if (attestStopped.isPresent() && type != Type.Failover) {
+                throw new IllegalArgumentException("attestStopped applies only to a Failover");
+            }
+        }
+    }
+
+    /**
+     * The progress of the operation.
+     *
+     * @param target the new primary, fixed when the operation starts
+     * @param startEpochs the epoch of each volume group when the operation started; a group that
+     *     has left its epoch for another member is not moved again
+     * @param recovery the completed move and its loss
+     */
+    public record Status(
+            Phase phase,
+            String message,
+            Optional<ClusterName> target,
+            Map<String, Epoch> startEpochs,
+            Optional<Instant> startTime,
+            Optional<Instant> completionTime,
+            Optional<Recovery> recovery,
+            List<Condition> conditions) {
+        public static final Status PENDING =
+                new Status(
+                        Phase.Pending,
+                        "",
+                        Optional.empty(),
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of());
+
+        public Status {
+            phase = phase == null ? Phase.Pending : phase;
+            message = message == null ? "" : message;
+            target = target == null ? Optional.empty() : target;
+            startEpochs = Json.mapOrEmpty(startEpochs);
+            startTime = startTime == null ? Optional.empty() : startTime;
+            completionTime = completionTime == null ? Optional.empty() : completionTime;
+            recovery = recovery == null ? Optional.empty() : recovery;
+            conditions = Json.listOrEmpty(conditions);
+        }
+
+        /** Returns the status of an operation that starts now. */
+        public static Status started(ClusterName target, Map<String, Epoch> epochs, Instant now) {
+            return new Status(
+                            Phase.Running,
+                            "",
+                            Optional.of(target),
+                            epochs,
+                            Optional.of(now),
+                            Optional.empty(),
+                            Optional.empty(),
+                            List.of())
+                    .running("Started", "moving the primary to " + target, now);
+        }
+
+        public Status running(String reason, String text, Instant now) {
+            return next(
+                    Phase.Running,
+                    new Condition(SUCCEEDED, "Unknown", reason, text, now),
+                    Optional.empty());
+        }
+
+        public Status failed(String reason, String text, Instant now) {
+            return next(
+                    Phase.Failed,
+                    Condition.of(SUCCEEDED, false, reason, text, now),
+                    Optional.empty());
+        }
+
+        public Status succeeded(String text, Optional<Recovery> result, Instant now) {
+            return next(
+                    Phase.Succeeded, Condition.of(SUCCEEDED, true, "Completed", text, now), result);
+        }
+
+        private Status next(Phase nextPhase, Condition condition, Optional<Recovery> result) {
+            return new Status(
+                    nextPhase,
+                    condition.message(),
+                    target,
+                    startEpochs,
+                    startTime,
+                    nextPhase == Phase.Running
+                            ? Optional.empty()
+                            : Optional.of(condition.lastTransitionTime()),
+                    result,
+                    condition.mergeInto(conditions));
+        }
+
+        /** Returns the reason of the condition {@value #SUCCEEDED}, or an empty string. */
+        public String reason() {
+            return conditions.stream().map(Condition::reason).findFirst().orElse("");
+        }
+
+        public boolean hasEnded() {
+            return phase == Phase.Succeeded || phase == Phase.Failed;
+        }
+    }
+
+    /**
+     * Decodes a RecoveryOperation object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
+    public static RecoveryOperation read(Document document) {
+        Status status =
+                document.has("status") ? document.read(Status.class, "status") : Status.PENDING;
+        return new RecoveryOperation(
+                document.namespace(), document.name(), document.read(Spec.class, "spec"), status);
+    }
+
+    public ResourceKey key() {
+        return new ResourceKey(ResourceType.RECOVERY_OPERATIONS, namespace, name);
+    }
+
+    public boolean isFailover() {
+        return spec.type() == Type.Failover;
+    }
+}

@@ -1,0 +1,78 @@
+package dev.portolan.replication.controller;
+
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.replication.operation.OperationUpdate;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Writes the statuses of RecoveryOperations, and records an event for each change of phase. */
+final class OperationStatusWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(OperationStatusWriter.class);
+
+    private final ResourceStore store;
+    private final EventSink events;
+
+    OperationStatusWriter(ResourceStore store, EventSink events) {
+        this.store = store;
+        this.events = events;
+    }
+
+    /** Writes the updates in order, and stops at the first operation that has changed meanwhile. */
+    void write(List<OperationUpdate> updates) {
+        for (OperationUpdate update : updates) {
+            Optional<StoredObject> stored =
+                    store.get(update.operation().key(), ReadConsistency.LOCAL)
+                            .filter(object ->
+                                    RecoveryOperation.read(object.content())
+                                            .equals(update.operation()));
+            if (stored.isEmpty() || !write(stored.get(), update)) {
+                return;
+            }
+        }
+    }
+
+    private boolean write(StoredObject stored, OperationUpdate update) {
+        RecoveryOperation.Status status = update.status();
+        Document content = stored.content().edit(root -> root.set("status", Json.tree(status)));
+        if (!(store.write(Write.update(stored.key(), content, stored.revision()))
+                instanceof WriteOutcome.Written)) {
+            return false;
+        }
+        if (status.phase() != update.operation().status().phase()) {
+            String message =
+                    status.message()
+                            + update.operation()
+                                    .spec()
+                                    .attestStopped()
+                                    .map(member -> "; " + member + " was attested as stopped")
+                                    .orElse("");
+            LOG.info(
+                    "event=recovery-operation operation=\"{}\" phase={} reason={} message=\"{}\"",
+                    stored.key(),
+                    status.phase(),
+                    status.reason(),
+                    message);
+            events.record(
+                    stored,
+                    status.phase() == RecoveryOperation.Phase.Failed
+                            ? Severity.Warning
+                            : Severity.Normal,
+                    status.reason(),
+                    message);
+        }
+        return true;
+    }
+}

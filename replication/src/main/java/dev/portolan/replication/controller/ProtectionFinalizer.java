@@ -1,0 +1,251 @@
+package dev.portolan.replication.controller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.EpochStore;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.lifecycle.ReleaseCheck;
+import dev.portolan.replication.lifecycle.StaleVolumeCheck;
+import dev.portolan.replication.recovery.GrantCause;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+import dev.portolan.replication.view.ApplicationViewReader;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Adds the finalizer to a ProtectedApplication, and ends its protection when it is deleted.
+ *
+ * <p>The end is committed first, as a released grant of each group. After that no leader acts on
+ * the old grant, and {@link ReleasedGroupSweeper} can remove what unreachable members still hold.
+ * Every later step is idempotent, so the next reconciliation repeats what a crash has cut short.
+ */
+final class ProtectionFinalizer {
+    private static final Logger LOG = LoggerFactory.getLogger(ProtectionFinalizer.class);
+    private static final String FINALIZER = "portolan.dev/protection";
+
+    private final ResourceStore store;
+    private final MemberPort members;
+    private final EpochStore epochs;
+    private final EventSink events;
+
+    ProtectionFinalizer(
+            ResourceStore store, MemberPort members, EpochStore epochs, EventSink events) {
+        this.store = store;
+        this.members = members;
+        this.epochs = epochs;
+        this.events = events;
+    }
+
+    /**
+     * Takes the next step of the object's life cycle, and returns true if it may be reconciled now.
+     */
+    boolean prepare(StoredObject stored, ApplicationView view, Term term, Instant now) {
+        boolean hasFinalizer = finalizers(stored.content()).contains(FINALIZER);
+        ProtectedApplication.Status status = view.application().status();
+        Optional<ProtectedApplication.Status> hold =
+                StaleVolumeCheck.hold(view, !hasFinalizer, now);
+        if (isDeleted(stored)) {
+            return hasFinalizer && awaitRelease(stored, view, term, now) && hold.isEmpty();
+        }
+        if (hasFinalizer && hold.orElse(status).equals(status)) {
+            return hold.isEmpty();
+        }
+        update(
+                stored,
+                root -> {
+                    if (!hasFinalizer) {
+                        root.withObject("/metadata").withArrayProperty("finalizers").add(FINALIZER);
+                    }
+                    hold.ifPresent(held -> root.set("status", Json.tree(held)));
+                });
+        return false;
+    }
+
+    /** Ends protection if that is safe. Returns true if reconciliation must go on meanwhile. */
+    private boolean awaitRelease(
+            StoredObject stored, ApplicationView view, Term term, Instant now) {
+        ProtectedApplication.Status status = view.application().status();
+        ResourceKey workload = ApplicationViewReader.workloadKey(view.application());
+        // An application on hold never acted on the grants that it inherited.
+        Optional<String> wait =
+                StaleVolumeCheck.isOnHold(status)
+                        ? Optional.empty()
+                        : ReleaseCheck.reasonToWait(
+                                view,
+                                runningOn(view, workload),
+                                store.get(workload, ReadConsistency.LOCAL).isPresent());
+        if (wait.isEmpty()) {
+            release(stored, view, term);
+            return false;
+        }
+        List<Condition> conditions =
+                Condition.of("Released", false, "DeletionWaits", wait.get(), now)
+                        .mergeInto(status.conditions());
+        if (Set.copyOf(conditions).equals(Set.copyOf(status.conditions()))) {
+            return true;
+        }
+        update(stored, root -> root.set("status", Json.tree(status.withConditions(conditions))));
+        return false;
+    }
+
+    private Set<ClusterName> runningOn(ApplicationView view, ResourceKey workload) {
+        return view.groups().stream()
+                .flatMap(group -> group.volumeGroups().keySet().stream())
+                .distinct()
+                .filter(member ->
+                        members.get(member, workload)
+                                .filter(copy -> copy.at("spec", "replicas").asInt(1) > 0)
+                                .isPresent())
+                .collect(Collectors.toSet());
+    }
+
+    private void release(StoredObject stored, ApplicationView view, Term term) {
+        for (GroupView group : view.groups()) {
+            if (group.grant().isPresent() && !releaseGrant(group.grant().get(), term)) {
+                return;
+            }
+        }
+        List<ClusterName> stale = StaleVolumeCheck.membersWithStaleClaims(view);
+        if (!stale.isEmpty()) {
+            events.record(
+                    stored,
+                    Severity.Warning,
+                    "StaleClaims",
+                    "outdated claims remain on "
+                            + stale
+                            + "; delete them there, or the workload may one day start from them");
+        }
+        for (GroupView group : view.groups()) {
+            deleteVolumeGroups(group, term);
+            store.get(VolumeGroup.leaseKey(group.name()), ReadConsistency.LOCAL)
+                    .ifPresent(this::delete);
+        }
+        List<String> others =
+                finalizers(stored.content()).stream()
+                        .filter(name -> !name.equals(FINALIZER))
+                        .toList();
+        if (!others.isEmpty()) {
+            update(
+                    stored,
+                    root -> root.withObject("/metadata").set("finalizers", Json.array(others)));
+        } else if (delete(stored)) {
+            LOG.info("event=protection-ended application=\"{}\"", stored.key());
+            finishNamespaceDeletion(stored.key().namespace());
+        }
+    }
+
+    private boolean releaseGrant(Grant grant, Term term) {
+        String reason = GrantCause.RELEASE.formatReason("the ProtectedApplication was deleted");
+        return epochs.raise(
+                        grant.group(),
+                        grant.epoch(),
+                        grant.primary(),
+                        Generation.NONE,
+                        reason,
+                        term)
+                instanceof EpochStore.Raised;
+    }
+
+    /** Deletes the secondaries' objects and then the primary's, whose failure alone is retried. */
+    private void deleteVolumeGroups(GroupView group, Term term) {
+        ResourceKey key = ApplicationViewReader.volumeGroupKey(group.name());
+        Optional<ClusterName> primary = group.grant().or(group::released).map(Grant::primary);
+        for (ClusterName member : group.volumeGroups().keySet()) {
+            try {
+                if (!primary.equals(Optional.of(member))) {
+                    members.delete(member, key, term);
+                }
+            } catch (MemberException e) {
+                LOG.warn(
+                        "event=volume-group-left-for-sweep member={} group={} reason=\"{}\"",
+                        member,
+                        group.name(),
+                        e.getMessage());
+            }
+        }
+        primary.filter(group.reachable()::contains)
+                .ifPresent(member -> members.delete(member, key, term));
+    }
+
+    /**
+     * Removes a terminating namespace that waited only for this application. The API server does
+     * that when a client removes the last finalizer, but does not see this controller's writes.
+     */
+    private void finishNamespaceDeletion(Namespace name) {
+        Optional<StoredObject> namespace =
+                store.get(
+                                ResourceKey.of(ResourceType.NAMESPACES, name.name()),
+                                ReadConsistency.LOCAL)
+                        .filter(ProtectionFinalizer::isDeleted);
+        if (namespace.isEmpty()) {
+            return;
+        }
+        // Controllers may have recorded events since the namespace was emptied.
+        List<StoredObject> remaining =
+                Stream.concat(
+                                store.types().stream()
+                                        .flatMap(type ->
+                                                store
+                                                        .list(type, name, ReadConsistency.LOCAL)
+                                                        .items()
+                                                        .stream())
+                                        .filter(object -> object.key().namespace().equals(name)),
+                                namespace.stream())
+                        .toList();
+        if (remaining.stream().allMatch(object -> finalizers(object.content()).isEmpty())) {
+            remaining.forEach(
+                    object -> store.write(new Write.Delete(object.key(), Optional.empty())));
+        }
+    }
+
+    /**
+     * Updates the object. After a conflict, the next reconciliation starts from the newer version.
+     */
+    private void update(StoredObject stored, Consumer<ObjectNode> change) {
+        store.write(Write.update(stored.key(), stored.content().edit(change), stored.revision()));
+    }
+
+    private boolean delete(StoredObject stored) {
+        return store.write(Write.delete(stored.key(), stored.revision()))
+                instanceof WriteOutcome.Written;
+    }
+
+    private static boolean isDeleted(StoredObject stored) {
+        return stored.content().has("metadata", "deletionTimestamp");
+    }
+
+    private static List<String> finalizers(Document object) {
+        return object.items("metadata", "finalizers").stream().map(JsonNode::asText).toList();
+    }
+}

@@ -1,0 +1,209 @@
+package dev.portolan.replication.operation;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.replication.recovery.GrantCause;
+import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.ProtectionPhase;
+import dev.portolan.replication.recovery.RecoveryContext;
+import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.recovery.RequestedMove;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Maintains the record of an application's moves in its status: {@code recovery} while the primary
+ * moves, {@code lastRecovery} afterwards, and {@code failbackSuspended}. Pure.
+ *
+ * <p>A failover's {@code lostAfter} must be stored before its grant is committed, because the new
+ * primary soon reports newer snapshots. {@code lostUntil} is the time at which the controller first
+ * finds the old primary fenced. A leader change can only make that later, so the bound holds.
+ */
+public final class RecoveryRecorder {
+    private RecoveryRecorder() {}
+
+    /** Returns {@code status} with the recovery fields that follow from this reconciliation. */
+    public static ProtectedApplication.Status record(
+            RecoveryContext context,
+            ProtectedApplication.Status status,
+            List<GroupDecision> decisions) {
+        ProtectedApplication.Status before = context.view().application().status();
+        Optional<ClusterName> suspended = failbackSuspended(context.view());
+        Optional<Recovery> recovery = before.recovery();
+        Optional<ClusterName> settled = settledPrimary(decisions);
+        if (settled.isPresent()) {
+            Optional<Recovery> completed =
+                    recovery.filter(move ->
+                                    !move.from().equals(settled.get())
+                                            || (move.lostAfter().isPresent()
+                                                    && !status.epoch().equals(before.epoch())))
+                            .map(move ->
+                                    withGrants(move, decisions).completedAt(context.now().wall()));
+            return status.withRecoveries(
+                    Optional.empty(), completed.or(before::lastRecovery), suspended);
+        }
+        List<ReplicationEffect.RaiseEpoch> raises = raises(decisions);
+        for (ReplicationEffect.RaiseEpoch raise : raises) {
+            recovery = withRaise(context, recovery, raise);
+        }
+        if (recovery.isEmpty() && decisions.stream().anyMatch(RecoveryRecorder::isPlannedMove)) {
+            recovery = startPlannedMove(context);
+        }
+        if (raises.isEmpty()) {
+            recovery =
+                    recovery.map(move ->
+                            isFenced(move, decisions) ? move.fencedAt(context.now().wall()) : move);
+        }
+        return status.withRecoveries(recovery, before.lastRecovery(), suspended);
+    }
+
+    /** Returns the event for a recovery that was completed between two statuses. */
+    public static Optional<ReplicationEffect> event(
+            ProtectedApplication.Status before, ProtectedApplication.Status after) {
+        return after.lastRecovery()
+                .filter(_ -> !after.lastRecovery().equals(before.lastRecovery()))
+                .map(move ->
+                        new ReplicationEffect.RecordEvent(
+                                move.lostAfter().isPresent() ? Severity.Warning : Severity.Normal,
+                                "Recovered",
+                                move.describe()));
+    }
+
+    /**
+     * Returns the preferred member while automatic failback to it is suspended. An operation that
+     * moves the primary elsewhere suspends it, until the primary is back or the preference changes.
+     */
+    private static Optional<ClusterName> failbackSuspended(ApplicationView view) {
+        ProtectedApplication application = view.application();
+        boolean movedByOperation =
+                view.runningOperation()
+                        .flatMap(operation -> operation.status().target())
+                        .filter(view::isGrantedTo)
+                        .isPresent();
+        return application
+                .spec()
+                .preferredMember()
+                .filter(member ->
+                        movedByOperation
+                                || application
+                                        .status()
+                                        .failbackSuspended()
+                                        .equals(Optional.of(member)))
+                .filter(member -> !view.isGrantedTo(member));
+    }
+
+    private static Optional<Recovery> startPlannedMove(RecoveryContext context) {
+        ApplicationView view = context.view();
+        return RequestedMove.of(view)
+                .filter(RequestedMove::isPlanned)
+                .flatMap(move ->
+                        view.application()
+                                .status()
+                                .primary()
+                                .filter(from -> !from.equals(move.target()))
+                                .map(from ->
+                                        Recovery.started(
+                                                move.type(),
+                                                from,
+                                                move.target(),
+                                                context.now().wall())));
+    }
+
+    private static Optional<Recovery> withRaise(
+            RecoveryContext context,
+            Optional<Recovery> recovery,
+            ReplicationEffect.RaiseEpoch raise) {
+        GrantCause cause = GrantCause.fromReason(raise.reason());
+        if (cause == GrantCause.FAILBACK || cause == GrantCause.RELOCATE) {
+            return recovery.or(() -> startPlannedMove(context))
+                    .map(move ->
+                            move.granted(raise.primary(), raise.expected().next(), raise.floor()));
+        }
+        if (cause != GrantCause.FAILOVER) {
+            return recovery;
+        }
+        ApplicationView view = context.view();
+        GroupView group =
+                view.groups().stream()
+                        .filter(other -> other.name().equals(raise.group()))
+                        .findFirst()
+                        .orElseThrow();
+        ClusterName from = group.grant().orElseThrow().primary();
+        Instant start =
+                Optional.ofNullable(view.members().get(from))
+                        .flatMap(MemberCluster::lostSince)
+                        .orElse(context.now().wall());
+        Instant snapshotTime =
+                Optional.ofNullable(group.volumeGroups().get(raise.primary()))
+                        .flatMap(replica -> replica.status().cutTime())
+                        .orElse(Instant.EPOCH);
+        return Optional.of(
+                recovery.orElseGet(() ->
+                                Recovery.started(
+                                        RecoveryOperation.Type.Failover,
+                                        from,
+                                        raise.primary(),
+                                        start))
+                        .granted(raise.primary(), raise.expected().next(), raise.floor())
+                        .failedOver(snapshotTime));
+    }
+
+    private static Recovery withGrants(Recovery move, List<GroupDecision> decisions) {
+        Grant newest =
+                decisions.stream()
+                        .flatMap(decision -> decision.grant().stream())
+                        .max(Comparator.comparing(Grant::epoch))
+                        .orElseThrow();
+        return move.granted(newest.primary(), newest.epoch(), newest.floor());
+    }
+
+    /** Returns true if every group is granted to the new primary, and no other member can write. */
+    private static boolean isFenced(Recovery move, List<GroupDecision> decisions) {
+        return decisions.stream()
+                .allMatch(decision ->
+                        decision.fenced()
+                                && decision.grant()
+                                        .filter(grant -> grant.primary().equals(move.to()))
+                                        .isPresent());
+    }
+
+    /** Returns the member on which all groups are writable, unless one of them is about to move. */
+    static Optional<ClusterName> settledPrimary(List<GroupDecision> decisions) {
+        List<ClusterName> primaries =
+                decisions.stream()
+                        .flatMap(decision -> decision.grant().stream())
+                        .map(Grant::primary)
+                        .distinct()
+                        .toList();
+        return primaries.size() == 1 && decisions.stream().allMatch(RecoveryRecorder::isSettled)
+                ? Optional.of(primaries.getFirst())
+                : Optional.empty();
+    }
+
+    static boolean isSettled(GroupDecision decision) {
+        return decision.writable() && !isPlannedMove(decision);
+    }
+
+    private static boolean isPlannedMove(GroupDecision decision) {
+        return decision.phase() == ProtectionPhase.FailingBack
+                || decision.phase() == ProtectionPhase.Relocating;
+    }
+
+    static List<ReplicationEffect.RaiseEpoch> raises(List<GroupDecision> decisions) {
+        return decisions.stream()
+                .flatMap(decision -> decision.effects().stream())
+                .filter(ReplicationEffect.RaiseEpoch.class::isInstance)
+                .map(ReplicationEffect.RaiseEpoch.class::cast)
+                .toList();
+    }
+}

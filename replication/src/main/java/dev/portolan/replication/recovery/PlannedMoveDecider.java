@@ -1,0 +1,201 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationOptions;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides the steps of a relocation or failback: the planned, lossless move of the primary role,
+ * the right to write a volume group, to another member cluster.
+ *
+ * <p>The primary stops writing and sends a final snapshot (generation). The target is granted the
+ * role, under the next fencing token (epoch), only when it holds exactly that generation of every
+ * group. Otherwise the move is aborted, and the primary resumes in a new epoch. Pure.
+ */
+final class PlannedMoveDecider {
+    private final ReplicationOptions options;
+
+    PlannedMoveDecider(ReplicationOptions options) {
+        this.options = options;
+    }
+
+    /**
+     * Asks the primary to step down if a move is wanted and the target's replicas meet the RPO. An
+     * automatic failback also waits until the target has been ready long enough.
+     */
+    Optional<GroupDecision> tryBegin(GroupState state, VolumeGroupSpecs specs) {
+        return plannedMove(state)
+                .filter(move ->
+                        move.operation().isPresent()
+                                || hasBeenReadyFor(
+                                        state.context(), move.target(), options.failbackDelay()))
+                .filter(move ->
+                        groupsToMove(state, move)
+                                .allMatch(group -> isUpToDate(group, move.target())))
+                .map(move -> {
+                    String steps =
+                            state.grant().primary()
+                                    + " stops writing and sends its final generation; then "
+                                    + move.target()
+                                    + " becomes primary";
+                    return state.writable(phaseOf(move), steps)
+                            .prependEffects(
+                                    List.of(
+                                            specs.stepDown(),
+                                            new ReplicationEffect.RecordEvent(
+                                                    Severity.Normal,
+                                                    move.type() + "Started",
+                                                    steps)));
+                });
+    }
+
+    private static Optional<RequestedMove> plannedMove(GroupState state) {
+        return RequestedMove.of(state.context().view())
+                .filter(RequestedMove::isPlanned)
+                .filter(move -> !move.target().equals(state.grant().primary()));
+    }
+
+    private static ProtectionPhase phaseOf(RequestedMove move) {
+        return move.type() == RecoveryOperation.Type.Relocate
+                ? ProtectionPhase.Relocating
+                : ProtectionPhase.FailingBack;
+    }
+
+    /** Returns the application's groups that are not yet granted to the target. */
+    private static Stream<GroupState> groupsToMove(GroupState state, RequestedMove move) {
+        return state.context().view().groups().stream()
+                .flatMap(group ->
+                        group.grant().stream()
+                                .filter(grant -> !grant.primary().equals(move.target()))
+                                .map(grant ->
+                                        new GroupState(
+                                                state.context(), group, grant, state.timers())));
+    }
+
+    private static boolean isUpToDate(GroupState state, ClusterName target) {
+        RecoveryContext context = state.context();
+        return state.hasUsableGeneration(target)
+                && state.volumeGroupOn(target)
+                        .filter(volumeGroup ->
+                                volumeGroup.status().epochSeen().equals(state.grant().epoch()))
+                        .map(volumeGroup -> GroupState.lagAt(volumeGroup, context.now().wall()))
+                        .filter(lag -> lag.compareTo(context.policy().rpoDuration()) <= 0)
+                        .isPresent();
+    }
+
+    private static boolean hasBeenReadyFor(
+            RecoveryContext context, ClusterName member, Duration minDuration) {
+        MemberCluster cluster = context.view().members().get(member);
+        return cluster != null && cluster.hasBeenReadyFor(minDuration, context.now().wall());
+    }
+
+    /**
+     * Continues, completes or aborts a move after the primary was asked to step down in the current
+     * epoch.
+     */
+    GroupDecision decide(GroupState observed, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
+        Duration now = observed.context().now().uptime();
+        GroupState state = observed.withTimers(observed.timers().markSteppingDown(now));
+        Optional<RequestedMove> move =
+                plannedMove(state)
+                        .filter(wanted -> state.context().view().isReady(wanted.target()));
+        Optional<GroupDecision> completed = move.flatMap(wanted -> tryComplete(state, wanted));
+        if (completed.isPresent()) {
+            return completed.get();
+        }
+        Optional<GroupDecision> failover = FailoverDecider.decideIfPrimaryLost(state);
+        if (failover.isPresent()) {
+            return failover.get();
+        }
+        if (move.isEmpty()) {
+            return abort(
+                    state, volumeGroup, "the move was cancelled, or its target is no longer ready");
+        }
+        Duration waited = now.minus(state.timers().stepDownSince().orElseThrow());
+        if (waited.compareTo(options.stepDownTimeout()) >= 0) {
+            return abort(
+                    state,
+                    volumeGroup,
+                    "the final generation was not acknowledged within "
+                            + options.stepDownTimeout().toSeconds()
+                            + " s");
+        }
+        List<ReplicationEffect> effects = new ArrayList<>(specs.updateSecondaries());
+        specs.stepDownIfChanged().ifPresent(effects::add);
+        String step =
+                state.finalGeneration().isEmpty()
+                        ? " is stopping the application"
+                        : " is sending its final generation to " + move.get().target();
+        return state.fenced(phaseOf(move.get()), state.grant().primary() + step)
+                .prependEffects(effects);
+    }
+
+    /** Grants the next epoch to the target if it holds the final generation of every group. */
+    private static Optional<GroupDecision> tryComplete(GroupState state, RequestedMove move) {
+        ClusterName target = move.target();
+        GrantCause cause =
+                move.type() == RecoveryOperation.Type.Relocate
+                        ? GrantCause.RELOCATE
+                        : GrantCause.FAILBACK;
+        return state.finalGeneration()
+                .filter(_ ->
+                        groupsToMove(state, move)
+                                .allMatch(group -> holdsFinalGeneration(group, target)))
+                .map(finalGeneration -> {
+                    String reason =
+                            cause.formatReason(
+                                    target
+                                            + " resumes from generation "
+                                            + finalGeneration
+                                            + ", the final snapshot of "
+                                            + state.grant().primary()
+                                            + "; nothing is lost");
+                    return state.raiseEpoch(
+                            target,
+                            finalGeneration,
+                            reason,
+                            phaseOf(move),
+                            new ReplicationEffect.RecordEvent(
+                                    Severity.Normal, move.type() + "Committed", reason));
+                });
+    }
+
+    private static boolean holdsFinalGeneration(GroupState state, ClusterName target) {
+        return state.hasUsableGeneration(target)
+                && state.volumeGroupOn(target)
+                        .map(replica -> replica.status().generation())
+                        .equals(state.finalGeneration());
+    }
+
+    /**
+     * Grants the role to the same primary again. This needs a new epoch, because a member that
+     * stepped down never writes in the old one again.
+     */
+    private static GroupDecision abort(GroupState state, VolumeGroup volumeGroup, String detail) {
+        Grant grant = state.grant();
+        Generation floor =
+                GenerationLineage.contains(grant, volumeGroup.status())
+                        ? volumeGroup.status().generation()
+                        : grant.floor();
+        String reason =
+                GrantCause.RETURN.formatReason(
+                        grant.primary() + " stays primary in a new epoch: " + detail);
+        return state.raiseEpoch(
+                grant.primary(),
+                floor,
+                reason,
+                ProtectionPhase.FailingBack,
+                new ReplicationEffect.RecordEvent(Severity.Warning, "MoveAbandoned", reason));
+    }
+}
