@@ -1,5 +1,6 @@
 package dev.portolan.config;
 
+import dev.portolan.model.access.DefaultUserShare;
 import dev.portolan.model.net.HostPort;
 
 import java.net.URI;
@@ -142,7 +143,11 @@ public record PortolanConfig(
      * @param watches the maximum number of concurrent watches of a user
      */
     public record Fairness(int cpuPercent, Duration cpuBurst, int watches) {
-        public static final Fairness DEFAULT = new Fairness(3, Duration.ofSeconds(10), 500);
+        public static final Fairness DEFAULT =
+                new Fairness(
+                        DefaultUserShare.CPU_PERCENT,
+                        DefaultUserShare.CPU_BURST,
+                        DefaultUserShare.WATCHES);
     }
 
     /**

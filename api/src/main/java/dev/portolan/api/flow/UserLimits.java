@@ -1,5 +1,7 @@
 package dev.portolan.api.flow;
 
+import dev.portolan.model.access.DefaultUserShare;
+
 import java.time.Duration;
 
 /**
@@ -12,7 +14,8 @@ import java.time.Duration;
  */
 public record UserLimits(
         Duration cpuPerSecond, Duration cpuBurst, int maxWatches, Duration maxWait) {
-    public static final UserLimits DEFAULT = of(3, Duration.ofSeconds(10), 500);
+    public static final UserLimits DEFAULT =
+            of(DefaultUserShare.CPU_PERCENT, DefaultUserShare.CPU_BURST, DefaultUserShare.WATCHES);
 
     private static final int PEAK_RATE_FACTOR = 3;
     private static final int PEAK_BURST_DIVISOR = 20;
