@@ -1,5 +1,6 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.daemon.client.ConditionPoller;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.PlacementClient;
 import dev.portolan.daemon.report.DecisionDetails;
@@ -14,13 +15,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A poller that waits until a drained cluster runs no workloads, and reports the workloads that
  * cannot move.
  */
-record DrainWaiter(String cluster, int timeoutSeconds) {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+final class DrainWaiter {
+    private static final ConditionPoller POLLER = new ConditionPoller(Duration.ofMillis(500));
+
+    private final String cluster;
+    private final int timeoutSeconds;
+
+    /** The placements that the last poll found on the cluster. */
+    private List<Placement> remaining = List.of();
+
+    DrainWaiter(String cluster, int timeoutSeconds) {
+        this.cluster = cluster;
+        this.timeoutSeconds = timeoutSeconds;
+    }
 
     /**
      * Waits and prints progress. Returns false if the timeout expires or no remaining workload can
@@ -28,45 +41,46 @@ record DrainWaiter(String cluster, int timeoutSeconds) {
      */
     boolean await(ControlClient control, PlacementClient placementClient, PrintWriter out)
             throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
-        int previousCount = -1;
-        List<Placement> remaining = remainingPlacements(control);
-        while (!remaining.isEmpty() && System.nanoTime() < deadlineNanos) {
-            if (remaining.size() != previousCount) {
-                previousCount = remaining.size();
-                out.println("  placements remaining on " + cluster + ": " + previousCount);
-                out.flush();
-            } else {
-                List<List<String>> blocked = blockedRows(remaining, placementClient);
-                if (blocked.size() == remaining.size()) {
-                    out.println("these workloads cannot leave " + cluster + ":\n" + table(blocked));
-                    out.flush();
-                    return false;
-                }
-            }
-            Thread.sleep(POLL_INTERVAL);
-            remaining = remainingPlacements(control);
-        }
         out.println(
-                remaining.isEmpty()
-                        ? cluster + " is empty"
-                        : "timed out after "
-                                + timeoutSeconds
-                                + " s; workloads remain on "
-                                + cluster
-                                + ":\n"
-                                + table(
-                                        remaining.stream()
-                                                .map(placement ->
-                                                        row(placement, placement.status().reason()))
-                                                .toList()));
+                POLLER.await(
+                                Duration.ofSeconds(timeoutSeconds),
+                                () -> poll(control, placementClient, out))
+                        .orElseGet(this::timeoutMessage));
         out.flush();
         return remaining.isEmpty();
     }
 
+    /** Returns the final message, or empty while workloads can still move. */
+    private Optional<String> poll(
+            ControlClient control, PlacementClient placementClient, PrintWriter out)
+            throws InterruptedException {
+        int previousCount = remaining.size();
+        remaining = remainingPlacements(control);
+        if (remaining.isEmpty()) {
+            return Optional.of(cluster + " is empty");
+        }
+        if (remaining.size() != previousCount) {
+            out.println("  placements remaining on " + cluster + ": " + remaining.size());
+            out.flush();
+            return Optional.empty();
+        }
+        List<List<String>> blocked = blockedRows(placementClient);
+        return blocked.size() == remaining.size()
+                ? Optional.of("these workloads cannot leave " + cluster + ":\n" + table(blocked))
+                : Optional.empty();
+    }
+
+    private String timeoutMessage() {
+        List<List<String>> rows =
+                remaining.stream()
+                        .map(placement -> row(placement, placement.status().reason()))
+                        .toList();
+        return "timed out after %d s; workloads remain on %s:\n%s"
+                .formatted(timeoutSeconds, cluster, table(rows));
+    }
+
     /** Returns a row for each placement that a new decision would leave on the cluster. */
-    private List<List<String>> blockedRows(
-            List<Placement> remaining, PlacementClient placementClient)
+    private List<List<String>> blockedRows(PlacementClient placementClient)
             throws InterruptedException {
         List<List<String>> rows = new ArrayList<>();
         for (Placement placement : remaining) {

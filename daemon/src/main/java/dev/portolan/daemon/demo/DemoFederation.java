@@ -2,6 +2,7 @@ package dev.portolan.daemon.demo;
 
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ConditionPoller;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.client.PlacementClient;
@@ -39,6 +40,8 @@ import java.util.random.RandomGenerator;
  * #close} stops it and deletes its files.
  */
 public final class DemoFederation implements AutoCloseable {
+    static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
     private static final int SECRET_BYTES = 32;
     private static final Duration SHOP_READY_TIMEOUT = Duration.ofSeconds(45);
     private static final double LATENCY_TOLERANCE = 1.15;
@@ -207,7 +210,7 @@ public final class DemoFederation implements AutoCloseable {
     }
 
     private void awaitMembers() throws InterruptedException {
-        ConditionPoller poller = new ConditionPoller(clock);
+        ConditionPoller poller = new ConditionPoller(POLL_INTERVAL);
         int count = plan.members().size();
         boolean ready =
                 poller.until(
@@ -249,7 +252,7 @@ public final class DemoFederation implements AutoCloseable {
 
     private void awaitShop() throws InterruptedException {
         narrator.printStep("waiting for the sample shop to become ready");
-        ConditionPoller poller = new ConditionPoller(clock);
+        ConditionPoller poller = new ConditionPoller(POLL_INTERVAL);
         Optional<ReplicaReadiness> ready =
                 poller.await(
                         SHOP_READY_TIMEOUT,

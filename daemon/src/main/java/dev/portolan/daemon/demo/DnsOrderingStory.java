@@ -1,5 +1,6 @@
 package dev.portolan.daemon.demo;
 
+import dev.portolan.daemon.client.ConditionPoller;
 import dev.portolan.model.cluster.ClusterName;
 
 import java.time.Duration;
@@ -45,7 +46,7 @@ final class DnsOrderingStory {
         this.world = world;
         this.narrator = narrator;
         this.checks = checks;
-        this.poller = new ConditionPoller(clock);
+        this.poller = new ConditionPoller(DemoFederation.POLL_INTERVAL);
         this.clock = clock;
         this.hostname = hostname;
         this.client = client;

@@ -1,5 +1,6 @@
 package dev.portolan.daemon.demo;
 
+import dev.portolan.daemon.client.ConditionPoller;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -58,7 +59,7 @@ final class OutageStory {
         this.world = world;
         this.narrator = narrator;
         this.checks = new StoryChecks(narrator);
-        this.poller = new ConditionPoller(clock);
+        this.poller = new ConditionPoller(DemoFederation.POLL_INTERVAL);
         this.clock = clock;
     }
 
