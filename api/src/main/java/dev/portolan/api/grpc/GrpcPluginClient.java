@@ -6,6 +6,7 @@ import dev.portolan.api.plugin.v1.JudgeResponse;
 import dev.portolan.api.plugin.v1.PlacementPluginGrpcClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.net.HostPort;
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.placement.PlacementPluginClient;
 import dev.portolan.model.placement.PluginResponse;
@@ -89,12 +90,8 @@ public final class GrpcPluginClient implements PlacementPluginClient, AutoClosea
 
     private java.util.concurrent.CompletableFuture<JudgeResponse> call(
             PlacementPlugin plugin, JudgeRequest request) {
-        String address = plugin.spec().address();
-        int colon = address.lastIndexOf(':');
-        SocketAddress server =
-                SocketAddress.inetSocketAddress(
-                        Integer.parseInt(address.substring(colon + 1)),
-                        address.substring(0, colon));
+        HostPort address = HostPort.parse(plugin.spec().address());
+        SocketAddress server = SocketAddress.inetSocketAddress(address.port(), address.host());
         return clients.computeIfAbsent(plugin.spec(), this::newClient)
                 .request(server, PlacementPluginGrpcClient.Judge)
                 .compose(call -> {

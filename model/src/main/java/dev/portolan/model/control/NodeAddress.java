@@ -1,5 +1,7 @@
 package dev.portolan.model.control;
 
+import dev.portolan.model.net.HostPort;
+
 /** A control node's name, with the address at which its Raft peers reach it. */
 public record NodeAddress(NodeName node, String host, int port) {
     private static final int MAX_PORT = 65_535;
@@ -26,20 +28,16 @@ public record NodeAddress(NodeName node, String host, int port) {
      */
     public static NodeAddress parse(String text) {
         int equalsSign = text.indexOf('=');
-        int colon = text.lastIndexOf(':');
-        if (equalsSign < 0
-                || colon < equalsSign
-                || !text.substring(colon + 1).matches("\\d{1,5}")) {
+        if (equalsSign < 0) {
             throw new IllegalArgumentException("\"" + text + "\" is not NAME=HOST:PORT");
         }
+        HostPort address = HostPort.parse(text.substring(equalsSign + 1));
         return new NodeAddress(
-                new NodeName(text.substring(0, equalsSign)),
-                text.substring(equalsSign + 1, colon),
-                Integer.parseInt(text.substring(colon + 1)));
+                new NodeName(text.substring(0, equalsSign)), address.host(), address.port());
     }
 
     /** Returns the address in the form {@code 10.0.0.1:7443} or {@code [::1]:7443}. */
     public String hostAndPort() {
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return new HostPort(host, port).toString();
     }
 }

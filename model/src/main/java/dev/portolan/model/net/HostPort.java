@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 public record HostPort(String host, int port) {
     private static final Pattern SYNTAX =
-            Pattern.compile("(?:\\[([0-9a-fA-F:.%]+)]|([^:\\[\\]\\s]+)):(\\d{1,5})");
+            Pattern.compile("(?:\\[([0-9a-fA-F:.]+(?:%[\\w.-]+)?)]|([^:/\\[\\]\\s]+)):(\\d{1,5})");
 
     public HostPort {
         if (port < 0 || port > 65535) {
@@ -36,6 +36,11 @@ public record HostPort(String host, int port) {
         }
         String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
         return new HostPort(host, Integer.parseInt(matcher.group(3)));
+    }
+
+    /** Returns true if the text has the form {@code host:port}; the port's range is not checked. */
+    public static boolean hasSyntax(String text) {
+        return SYNTAX.matcher(text).matches();
     }
 
     @Override

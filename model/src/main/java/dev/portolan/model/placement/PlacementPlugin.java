@@ -1,5 +1,6 @@
 package dev.portolan.model.placement;
 
+import dev.portolan.model.net.HostPort;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -28,7 +29,7 @@ public record PlacementPlugin(String name, Spec spec) {
         private static final Duration MAX_TIMEOUT = Duration.ofSeconds(10);
 
         public Spec {
-            if (address == null || !address.matches("[^\\s/:]+:\\d{1,5}")) {
+            if (address == null || !HostPort.hasSyntax(address)) {
                 throw new IllegalArgumentException(
                         "address must be host:port, such as scores.example.org:9000, not "
                                 + address);

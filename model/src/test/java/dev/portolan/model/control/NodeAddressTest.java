@@ -12,12 +12,24 @@ class NodeAddressTest {
     void parsesNameHostAndPort() {
         assertThat(NodeAddress.parse("node-1=10.0.0.1:7443"))
                 .isEqualTo(new NodeAddress(new NodeName("node-1"), "10.0.0.1", 7443));
-        assertThat(NodeAddress.parse("a=::1:9"))
+        assertThat(NodeAddress.parse("a=[::1]:9"))
                 .isEqualTo(new NodeAddress(new NodeName("a"), "::1", 9));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "a", "a=b", "a:1", "a=:1", "=b:1", "a=b:", "a=b:0", "a=b:70000"})
+    @ValueSource(
+            strings = {
+                "",
+                "a",
+                "a=b",
+                "a:1",
+                "a=:1",
+                "=b:1",
+                "a=b:",
+                "a=b:0",
+                "a=b:70000",
+                "a=::1:9"
+            })
     void rejectsMalformedAddress(String text) {
         assertThatThrownBy(() -> NodeAddress.parse(text))
                 .isInstanceOf(IllegalArgumentException.class);

@@ -8,6 +8,7 @@ import dev.portolan.dns.corefile.CorefileException;
 import dev.portolan.dns.corefile.CorefileProblem;
 import dev.portolan.dns.corefile.CorefileToken;
 import dev.portolan.dns.corefile.Directive;
+import dev.portolan.model.net.HostPort;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -85,25 +86,19 @@ public final class DirectiveArguments {
      */
     public static InetSocketAddress listenAddress(CorefileToken token) {
         String text = token.text();
-        int colon = text.lastIndexOf(':');
         try {
-            int port = Integer.parseInt(text.substring(colon + 1));
-            if (colon >= 0 && port >= 0 && port <= 65_535) {
-                String host = text.substring(0, colon).replace("[", "").replace("]", "");
-                return host.isEmpty()
-                        ? new InetSocketAddress(port)
-                        : new InetSocketAddress(host, port);
-            }
-        } catch (NumberFormatException e) {
+            boolean allInterfaces = text.startsWith(":");
+            HostPort address = HostPort.parse(allInterfaces ? "0.0.0.0" + text : text);
+            return allInterfaces
+                    ? new InetSocketAddress(address.port())
+                    : new InetSocketAddress(address.host(), address.port());
+        } catch (IllegalArgumentException e) {
             throw error(
                     token,
                     "\""
                             + text
                             + "\" is not an address to listen on such as :8080 or 127.0.0.1:8080");
         }
-        throw error(
-                token,
-                "\"" + text + "\" is not an address to listen on such as :8080 or 127.0.0.1:8080");
     }
 
     /** Compiles an RE2 regular expression, which matches in linear time. */
