@@ -2,9 +2,9 @@ package dev.portolan.benchmarks.control;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.benchmarks.BenchmarkPoller;
-import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
+import dev.portolan.control.engines.LocalPorts;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.UserKubeconfig;
 
@@ -39,7 +39,7 @@ final class ClusterBootstrapBenchmark {
 
     private ClusterBootstrapBenchmark(Path directory) throws IOException {
         this.directory = directory;
-        List<Integer> ports = BenchmarkPorts.findFree(2 * NODES);
+        List<Integer> ports = LocalPorts.findFree(2 * NODES);
         this.raftPorts = ports.subList(0, NODES);
         this.apiPorts = ports.subList(NODES, 2 * NODES);
     }

@@ -1,9 +1,9 @@
 package dev.portolan.benchmarks.control;
 
 import dev.portolan.benchmarks.BenchmarkPoller;
-import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.ChildProcess;
+import dev.portolan.control.engines.LocalPorts;
 
 import java.io.IOException;
 import java.net.URI;
@@ -29,7 +29,7 @@ final class EtcdBaseline implements KeyValueCluster {
     }
 
     static EtcdBaseline start(int nodes, Path directory) throws IOException {
-        List<Integer> ports = BenchmarkPorts.findFree(2 * nodes);
+        List<Integer> ports = LocalPorts.findFree(2 * nodes);
         EtcdBaseline etcd = new EtcdBaseline(ports.subList(nodes, 2 * nodes));
         String cluster =
                 IntStream.range(0, nodes)

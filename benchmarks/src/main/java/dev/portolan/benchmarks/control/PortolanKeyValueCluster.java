@@ -1,9 +1,9 @@
 package dev.portolan.benchmarks.control;
 
 import dev.portolan.benchmarks.BenchmarkPoller;
-import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.control.kv.StatusResponse;
+import dev.portolan.control.engines.LocalPorts;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ final class PortolanKeyValueCluster implements KeyValueCluster {
     /** Chooses ports and creates the certificate authority, without starting any node. */
     static PortolanKeyValueCluster prepare(int nodes, String maxHeap, Path directory)
             throws IOException {
-        List<Integer> ports = BenchmarkPorts.findFree(2 * nodes);
+        List<Integer> ports = LocalPorts.findFree(2 * nodes);
         PortolanKeyValueCluster prepared =
                 new PortolanKeyValueCluster(
                         directory,

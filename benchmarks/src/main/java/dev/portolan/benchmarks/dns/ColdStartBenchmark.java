@@ -1,10 +1,10 @@
 package dev.portolan.benchmarks.dns;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
 import dev.portolan.benchmarks.ResultRow;
+import dev.portolan.control.engines.LocalPorts;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.discovery.catalog.CatalogBuilder;
 import dev.portolan.dns.catalog.CatalogCacheFile;
@@ -48,7 +48,7 @@ final class ColdStartBenchmark {
         double[] throughputRatios = new double[seconds.length];
         UdpLoadGenerator generator = new UdpLoadGenerator();
         for (int i = 0; i < seconds.length; i++) {
-            int port = BenchmarkPorts.findFree(1).getFirst();
+            int port = LocalPorts.findFree(1).getFirst();
             Path corefile =
                     Files.writeString(
                             directory.resolve("cold.Corefile"),

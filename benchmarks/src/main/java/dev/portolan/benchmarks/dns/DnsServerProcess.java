@@ -1,9 +1,9 @@
 package dev.portolan.benchmarks.dns;
 
 import dev.portolan.benchmarks.BenchmarkPoller;
-import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.ChildProcess;
+import dev.portolan.control.engines.LocalPorts;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -40,7 +40,7 @@ record DnsServerProcess(String name, ListenPorts ports, ChildProcess process)
      */
     record ListenPorts(int plain, int tls, int https) {
         static ListenPorts findFree() throws IOException {
-            List<Integer> free = BenchmarkPorts.findFree(3);
+            List<Integer> free = LocalPorts.findFree(3);
             return new ListenPorts(free.get(0), free.get(1), free.get(2));
         }
 

@@ -1,9 +1,9 @@
 package dev.portolan.benchmarks.members;
 
 import dev.portolan.benchmarks.BenchmarkPoller;
-import dev.portolan.benchmarks.BenchmarkPorts;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.DaemonLauncher;
+import dev.portolan.control.engines.LocalPorts;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.UserKubeconfig;
 
@@ -19,7 +19,7 @@ record BenchmarkDaemon(ChildProcess process, ControlClient api) implements AutoC
     /** Returns once the API serves. The working directory must be a built checkout. */
     static BenchmarkDaemon start(Path directory) throws IOException {
         var launcher = new DaemonLauncher(directory, "bench");
-        ChildProcess process = launcher.start(BenchmarkPorts.findFree(1).getFirst(), 0, "");
+        ChildProcess process = launcher.start(LocalPorts.findFree(1).getFirst(), 0, "");
         Path kubeconfig =
                 BenchmarkPoller.until(
                         Duration.ofMinutes(2),

@@ -5,6 +5,7 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.SecurityConfig;
+import dev.portolan.control.engines.LocalPorts;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.EncryptionKeyFile;
 import dev.portolan.daemon.node.PortolanNode;
@@ -15,8 +16,6 @@ import io.vertx.core.Vertx;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -200,21 +199,9 @@ final class DemoNodes {
 
     private static List<PortolanConfig.Peer> allocatePeers(int count) {
         List<PortolanConfig.Peer> peers = new ArrayList<>();
-        List<ServerSocket> reserved = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                reserved.add(socket);
-                peers.add(
-                        new PortolanConfig.Peer(
-                                "node-" + (i + 1), loopback(socket.getLocalPort())));
-            }
-            for (ServerSocket socket : reserved) {
-                socket.close();
-            }
-            return peers;
-        } catch (IOException e) {
-            throw new UncheckedIOException("no free ports on loopback", e);
+        for (int port : LocalPorts.findFree(count)) {
+            peers.add(new PortolanConfig.Peer("node-" + (peers.size() + 1), loopback(port)));
         }
+        return peers;
     }
 }

@@ -6,10 +6,6 @@ import dev.portolan.model.control.NodeName;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -21,7 +17,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * A control cluster of one, three or five nodes that runs in one process on loopback ports. Used by
- * the demo and by tests.
+ * tests and benchmarks.
  */
 public final class LocalControlCluster implements AutoCloseable {
     private final Path directory;
@@ -113,32 +109,11 @@ public final class LocalControlCluster implements AutoCloseable {
     }
 
     private static List<NodeAddress> allocatePeerAddresses(int size) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < size; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            List<NodeAddress> peers = new ArrayList<>();
-            for (ServerSocket socket : sockets) {
-                peers.add(
-                        new NodeAddress(
-                                new NodeName("node-" + (peers.size() + 1)),
-                                "127.0.0.1",
-                                socket.getLocalPort()));
-            }
-            return List.copyOf(peers);
-        } catch (IOException e) {
-            throw new UncheckedIOException("no free ports on loopback", e);
-        } finally {
-            sockets.forEach(LocalControlCluster::closeSocket);
+        List<NodeAddress> peers = new ArrayList<>();
+        for (int port : LocalPorts.findFree(size)) {
+            peers.add(
+                    new NodeAddress(new NodeName("node-" + (peers.size() + 1)), "127.0.0.1", port));
         }
-    }
-
-    private static void closeSocket(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return List.copyOf(peers);
     }
 }
