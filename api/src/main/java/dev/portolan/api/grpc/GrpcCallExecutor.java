@@ -167,20 +167,25 @@ final class GrpcCallExecutor {
                                 requireSmallRequest(request);
                                 permit.startWatch();
                                 execute(permit, subscribe);
-                                reauthorizeUntilEnd(responses, permit, reauthorize);
+                                reauthorizeUntilEnd(
+                                        () -> responses.awaitEnd(reauthorizeInterval),
+                                        () -> execute(permit, reauthorize));
                             };
                     executor.execute(() -> runTask(task, responses::end));
                 });
     }
 
+    /** Waits for one reauthorization interval, and returns true if the watch has ended. */
+    interface WatchEnd {
+        boolean await() throws InterruptedException;
+    }
+
     /** Skips a few throttled checks, because a watch that ends comes back as a costly list. */
-    private void reauthorizeUntilEnd(
-            GrpcWatchStream<?> responses, RequestPermit permit, Runnable reauthorize)
-            throws InterruptedException {
+    static void reauthorizeUntilEnd(WatchEnd end, Task reauthorize) throws InterruptedException {
         int skipped = 0;
-        while (!responses.awaitEnd(reauthorizeInterval)) {
+        while (!end.await()) {
             try {
-                execute(permit, reauthorize);
+                reauthorize.run();
                 skipped = 0;
             } catch (ThrottledException e) {
                 if (++skipped > MAX_SKIPPED_REAUTHORIZATIONS) {
@@ -238,7 +243,7 @@ final class GrpcCallExecutor {
     }
 
     /** Blocking work under a permit. */
-    private interface Task {
+    interface Task {
         void run() throws InterruptedException;
     }
 
