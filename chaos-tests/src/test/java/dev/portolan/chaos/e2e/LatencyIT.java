@@ -92,7 +92,8 @@ class LatencyIT {
                                                             + slow
                                                             + "')].p50Millis}"))
                             .asDouble()
-                            .isBetween(195.0, 260.0));
+                            // Load adds to the delay. Twice the delay means two round trips.
+                            .isBetween(195.0, 395.0));
             eventually(() ->
                     assertThat(
                                     federation

@@ -11,6 +11,7 @@ import dev.portolan.dns.fixture.DnsTestRequests;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.wire.EdnsOption;
 import dev.portolan.dns.wire.Query;
+import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
@@ -24,10 +25,12 @@ import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Section;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Tests connection reuse, upstream selection, health checks and failover of {@code forward} over
@@ -88,30 +91,54 @@ class ForwardIT {
                 .containsExactly(1, 1);
     }
 
+    /** Without health checks, only a failover within one query reaches the second upstream. */
     @Test
-    void failsOverFromUnresponsiveUpstreamUntilItRecovers() throws IOException {
+    void failsOverFromUnresponsiveUpstream() throws IOException {
         FakeUpstream silent =
                 fixture.closeAfterTest(FakeUpstream.answering(query -> Optional.empty()));
-        FakeUpstream healthy = fixture.closeAfterTest(FakeUpstream.withAddress(2));
-        Plugin forward =
-                fixture.startPlugin(
-                        """
-                        forward . %s %s {
-                            policy sequential
-                            read_timeout 100ms
-                            health_check 50ms
-                        }
-                        """
-                                .formatted(silent.address(), healthy.address()));
+        Plugin forward = startWithHealthyFallback(silent, "max_fails 0");
 
-        assertThat(lastOctet(resolve(forward))).isEqualTo(2);
-        await().until(() -> silent.queryCount() >= 3);
-        int before = silent.queryCount();
-        assertThat(lastOctet(resolve(forward))).isEqualTo(2);
-        assertThat(silent.queryCount()).isBetween(before, before + 1);
+        await().until(() -> lastOctet(resolve(forward)) == 2);
+        await().until(() -> silent.queryCount() > 0);
+    }
+
+    @Test
+    void skipsUnresponsiveUpstreamUntilItRecovers() throws IOException {
+        var forwarded = new AtomicInteger();
+        FakeUpstream silent =
+                fixture.closeAfterTest(
+                        FakeUpstream.answering(query -> {
+                            // Health checks ask for the NS records of the root.
+                            if (query.orElseThrow().getQuestion().getType() == RecordType.A) {
+                                forwarded.incrementAndGet();
+                            }
+                            return Optional.empty();
+                        }));
+        Plugin forward = startWithHealthyFallback(silent, "health_check 50ms");
+
+        await().until(() -> lastOctet(resolve(forward)) == 2 && forwarded.get() > 0);
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> {
+                    int before = forwarded.get();
+                    return lastOctet(resolve(forward)) == 2 && forwarded.get() == before;
+                });
 
         silent.answerWith(query -> query.map(message -> FakeUpstream.addressResponse(message, 1)));
         await().until(() -> lastOctet(resolve(forward)) == 1);
+    }
+
+    /** The fallback can miss the short timeout on a busy machine, so the callers retry. */
+    private Plugin startWithHealthyFallback(FakeUpstream first, String option) throws IOException {
+        FakeUpstream fallback = fixture.closeAfterTest(FakeUpstream.withAddress(2));
+        return fixture.startPlugin(
+                """
+                forward . %s %s {
+                    policy sequential
+                    read_timeout 100ms
+                    %s
+                }
+                """
+                        .formatted(first.address(), fallback.address(), option));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.portolan.dns.plugin.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.fixture.DnsOverGrpc;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +58,9 @@ class GrpcPluginIT {
             }
             """;
 
+    /** In a cold JVM, the first call can exceed the plugin's timeout of 2 s, so tests retry it. */
+    private static final Duration FIRST_ANSWER_TIMEOUT = Duration.ofSeconds(30);
+
     private final List<AutoCloseable> resources = new ArrayList<>();
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -75,8 +80,7 @@ class GrpcPluginIT {
             String host = address.contains(":") ? "[" + address + "]" : address;
             int port = startForwarder("grpc . " + host + ":" + upstreamPort);
 
-            assertThat(DnsTools.dig(port, "+short", "www.example.org"))
-                    .containsExactly("192.0.2.1");
+            awaitUpstreamAnswer(port);
         }
     }
 
@@ -92,8 +96,7 @@ class GrpcPluginIT {
 
         for (String validOption : List.of("", "tls_servername localhost")) {
             int port = startForwarder(directive.formatted(upstreamPort, directory, validOption));
-            assertThat(DnsTools.dig(port, "+short", "www.example.org"))
-                    .containsExactly("192.0.2.1");
+            awaitUpstreamAnswer(port);
         }
         int wrongNamePort =
                 startForwarder(
@@ -117,7 +120,7 @@ class GrpcPluginIT {
                         """
                                 .formatted(upstreamPort));
 
-        assertThat(DnsTools.dig(port, "+short", "www.example.org")).containsExactly("192.0.2.1");
+        awaitUpstreamAnswer(port);
         assertThat(String.join("\n", DnsTools.dig(port, "www.example.com")))
                 .contains("status: NXDOMAIN");
         for (String localName : List.of("www.example.net", "www.local.example.org")) {
@@ -129,6 +132,9 @@ class GrpcPluginIT {
 
     @Test
     void failsOverToNextUpstream() throws Exception {
+        // The counters must show one attempt each, so other servers load the gRPC classes first.
+        int warmUpPort = startServer(UPSTREAM_COREFILE.formatted("127.0.0.1", ""));
+        awaitUpstreamAnswer(startForwarder("grpc . 127.0.0.1:" + warmUpPort));
         int upstreamPort = startServer(UPSTREAM_COREFILE.formatted("127.0.0.1", ""));
         int port =
                 startForwarder(
@@ -140,7 +146,7 @@ class GrpcPluginIT {
                         """
                                 .formatted(upstreamPort));
 
-        assertThat(DnsTools.dig(port, "+short", "www.example.org")).containsExactly("192.0.2.1");
+        awaitUpstreamAnswer(port);
         assertThat(registry.scrape())
                 .contains("coredns_grpc_requests_total{to=\"127.0.0.1:1\"} 1.0")
                 .contains(
@@ -153,6 +159,7 @@ class GrpcPluginIT {
     void answersConcurrentQueriesOverOneConnection() throws Exception {
         int upstreamPort = startServer(UPSTREAM_COREFILE.formatted("127.0.0.1", ""));
         int port = startForwarder("grpc . 127.0.0.1:" + upstreamPort);
+        awaitUpstreamAnswer(port);
         Path queryFile = Files.writeString(directory.resolve("questions"), "www.example.org A\n");
 
         assertThat(
@@ -215,10 +222,19 @@ class GrpcPluginIT {
         resources.add(() -> server.shutdownNow().awaitTermination());
         int port = startForwarder("grpc . unix://" + socket);
 
-        assertThat(String.join("\n", DnsTools.dig(port, "www.example.org")))
-                .contains("status: NOERROR");
+        await().atMost(FIRST_ANSWER_TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(String.join("\n", DnsTools.dig(port, "www.example.org")))
+                                .contains("status: NOERROR"));
         assertThat(String.join("\n", DnsTools.dig(port, "none.example.org")))
                 .contains("status: NXDOMAIN");
+    }
+
+    private static void awaitUpstreamAnswer(int port) {
+        await().atMost(FIRST_ANSWER_TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(DnsTools.dig(port, "+short", "www.example.org"))
+                                .containsExactly("192.0.2.1"));
     }
 
     private static Message message(byte[] packet) {

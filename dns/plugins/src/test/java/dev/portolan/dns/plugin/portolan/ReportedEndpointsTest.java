@@ -1,5 +1,8 @@
 package dev.portolan.dns.plugin.portolan;
 
+import java.time.Duration;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.discovery.catalog.CatalogBuilder;
@@ -90,9 +93,11 @@ final class ReportedEndpointsTest {
                 .contains(name("db"));
     }
 
-    /** In quadratic time, this transfer would read over a billion endpoints. */
+    /**
+     * In quadratic time, this transfer would read over a billion endpoints and take minutes. The
+     * limit is on the thread's CPU time, which does not grow with the machine's load.
+     */
     @Test
-    @Timeout(60)
     void aHugeHeadlessServiceIsTransferred() {
         report(
                 "db",
@@ -102,6 +107,8 @@ final class ReportedEndpointsTest {
                         .mapToObj(i -> ready("10.0." + i / 256 + "." + i % 256))
                         .toList());
         DomainName endpoint = name("10-0-70-1.fra.db");
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long cpuNanosBefore = threads.getCurrentThreadCpuTime();
 
         assertThat(
                         new ClusterSetZoneBuilder(resolver(), ZONE, ClientLocation.anywhere())
@@ -110,6 +117,8 @@ final class ReportedEndpointsTest {
                 .filteredOn(record -> record.owner().equals(endpoint))
                 .extracting(ResourceRecord::type)
                 .containsExactlyInAnyOrder(RecordType.A, RecordType.SRV);
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - cpuNanosBefore))
+                .isLessThan(Duration.ofSeconds(30));
     }
 
     @Test
