@@ -61,10 +61,12 @@
     <!-- As in the daemon: see Portolan.reserveCarrierThreads. -->
     <portolan.test.carriers>-Djdk.virtualThreadScheduler.parallelism=8</portolan.test.carriers>
     <portolan.test.heap>-Xmx1500m</portolan.test.heap>
-    <!-- Test JVMs are too short-lived to repay the optimising compiler (C2). The directives limit it to
-         cryptography: only C2 uses the processor's AES instructions, and bulk TLS times out without them.
-         -DisplayVMOutput hides a notice for each excluded method. -->
-    <portolan.test.jit>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-jit.json"</portolan.test.jit>
+    <!-- Test JVMs are too short-lived to repay the optimising compiler (C2), which doubles their CPU time. -->
+    <portolan.test.jit>-XX:TieredStopAtLevel=1</portolan.test.jit>
+    <!-- *IT classes get C2 for cryptography: only C2 uses the processor's AES instructions, and bulk TLS times
+         out without them. Profiling for C2 costs a fifth more CPU time, so a module without bulk TLS uses the
+         flag above. -DisplayVMOutput hides a notice for each excluded method. -->
+    <portolan.it.jit>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-jit.json"</portolan.it.jit>
     <!-- JVMs that run a module's *IT classes in parallel. Modules whose tests mostly wait raise it. -->
     <portolan.it.forks>1</portolan.it.forks>
     <excludedGroups>slow</excludedGroups>
@@ -831,7 +833,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <forkCount>${portolan.it.forks}</forkCount>
-            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.test.jit} ${portolan.test.carriers} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
+            <argLine>${portolan.jvm.flags} ${portolan.test.heap} ${portolan.it.jit} ${portolan.test.carriers} -XX:+UseSerialGC -Dfile.encoding=UTF-8</argLine>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
             <systemPropertyVariables>

@@ -16,6 +16,7 @@
 
   <properties>
     <portolan.it.forks>3</portolan.it.forks>
+    <portolan.it.jit>${portolan.test.jit}</portolan.it.jit>
   </properties>
 
   <dependencies>

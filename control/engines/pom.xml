@@ -15,6 +15,10 @@
   <name>Portolan :: control :: engines</name>
   <description>The log engines behind CommandLog, and the control node that runs the store on one.</description>
 
+  <properties>
+    <portolan.it.forks>2</portolan.it.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.portolan</groupId>

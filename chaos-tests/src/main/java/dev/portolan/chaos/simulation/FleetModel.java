@@ -22,6 +22,7 @@ import dev.portolan.model.resource.Write;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,6 +104,7 @@ final class FleetModel {
         Map<ResourceKey, Placement> byTemplate = new TreeMap<>();
         placements.forEach(placement ->
                 byTemplate.put(DesiredState.workloadKey(placement, List.of()), placement));
+        Map<ResourceKey, Map<ClusterName, MemberReplicaCounts>> copies = new HashMap<>();
         for (MemberModel member : reachableMembers()) {
             Set<ResourceKey> keys = new TreeSet<>(member.templates());
             keys.addAll(byTemplate.keySet());
@@ -112,7 +114,12 @@ final class FleetModel {
                 if (desiredObject == null || placement == null) {
                     member.delete(key);
                 } else {
-                    apply(member, desiredObject, placement, now);
+                    apply(
+                            member,
+                            desiredObject,
+                            placement,
+                            copies.computeIfAbsent(key, _ -> copiesOf(key, now)),
+                            now);
                 }
             }
         }
@@ -122,24 +129,39 @@ final class FleetModel {
      * Scales or deletes one workload in one member, by the production rule for moves. The rule
      * needs every member's replica counts, because old replicas keep running until their
      * replacements are ready.
+     *
+     * @param copies the workload's counts in all reachable members, which this method keeps current
      */
     private void apply(
-            MemberModel member, DesiredObject desiredObject, Placement placement, Instant now) {
+            MemberModel member,
+            DesiredObject desiredObject,
+            Placement placement,
+            Map<ClusterName, MemberReplicaCounts> copies,
+            Instant now) {
         ResourceKey key = desiredObject.key();
-        Map<ClusterName, MemberReplicaCounts> copies = new TreeMap<>();
-        for (MemberModel other : reachableMembers()) {
-            other.copy(key, now)
-                    .ifPresent(memberReplicaCounts -> copies.put(other.name, memberReplicaCounts));
-        }
-        int readyBefore = member.readyPods(key, now);
+        int readyBefore = readyPods(copies);
         int desiredReplicas = WorkloadMoveRule.replicasToRun(desiredObject, member.name, copies);
         if (desiredReplicas == 0 && !desiredObject.shares().containsKey(member.name)) {
             member.delete(key);
         } else {
             member.scale(key, desiredReplicas, placement.spec().request(), now);
         }
-        int ready = reachableMembers().stream().mapToInt(other -> other.readyPods(key, now)).sum();
-        invariants.onScaled(placement, readyBefore > member.readyPods(key, now), ready);
+        copies.remove(member.name);
+        member.copy(key, now).ifPresent(counts -> copies.put(member.name, counts));
+        int ready = readyPods(copies);
+        invariants.onScaled(placement, readyBefore > ready, ready);
+    }
+
+    private Map<ClusterName, MemberReplicaCounts> copiesOf(ResourceKey key, Instant now) {
+        Map<ClusterName, MemberReplicaCounts> copies = new TreeMap<>();
+        for (MemberModel member : reachableMembers()) {
+            member.copy(key, now).ifPresent(counts -> copies.put(member.name, counts));
+        }
+        return copies;
+    }
+
+    private static int readyPods(Map<ClusterName, MemberReplicaCounts> copies) {
+        return copies.values().stream().mapToInt(MemberReplicaCounts::ready).sum();
     }
 
     private void reportStatus() {

@@ -24,6 +24,7 @@ import java.util.Optional;
  * A short version of {@code portolan chaos control}: two power cuts, two deposed leaders and four
  * other faults.
  */
+@Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ControlChaosIT {
     private static Optional<PreloadLibrary> library = Optional.empty();
@@ -35,14 +36,9 @@ class ControlChaosIT {
         library = PreloadLibrary.build(Path.of("src/main/c/powercut.c"), directory);
     }
 
-    @Test
-    void losesNoAcknowledgedWriteInPowerCut() throws Exception {
-        losesNoAcknowledgedWriteAndStaysLinearizable(FaultKind.POWER_CUT, 1);
-    }
-
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
+        "POWER_CUT, 1",
         "POWER_CUT_LEADER_LAST, 2",
         "KILL, 3",
         "PAUSE, 4",
@@ -60,7 +56,6 @@ class ControlChaosIT {
         assertThat(result.acknowledgedWrites()).isGreaterThan(150);
     }
 
-    @Tag("slow")
     @Test
     void detectsDataLossAfterPowerCutWhenSyncsAreIgnored() throws Exception {
         requirePrograms(FaultKind.POWER_CUT);

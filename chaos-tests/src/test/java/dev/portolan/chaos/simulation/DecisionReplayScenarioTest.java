@@ -29,6 +29,8 @@ import dev.portolan.scheduler.loop.step.SchedulingEffect;
 import dev.portolan.scheduler.loop.step.SchedulingInput;
 import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,6 +45,7 @@ import java.util.Random;
  * Tests that replaying a decision for {@code explain} reproduces it, even if the workloads were
  * scheduled together and competed for scarce capacity.
  */
+@Execution(ExecutionMode.CONCURRENT)
 final class DecisionReplayScenarioTest {
     private static final Namespace SHOP = new Namespace("shop");
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs the scenario with all faults, twice per seed, for as many seeds as fit in 20 s and for at
@@ -25,19 +26,16 @@ final class JoinPlaceLoseRecoverTest {
     private static final Duration TIME_BUDGET = Duration.ofSeconds(20);
     private static final int MIN_SEEDS = 20;
 
-    private final SimulationScenario scenario = new JoinPlaceLoseRecover();
-    private final PlacementSimulation simulation =
-            new PlacementSimulation(Scheduler.standard(), EnabledFaults.all());
-
     @Test
     void holdsInvariantsUnderAllFaultsAndIsDeterministic() throws IOException {
         List<String> failures = new ArrayList<>();
         int decisions = 0;
         Seeds seeds = Seeds.of(MIN_SEEDS, TIME_BUDGET);
         for (long seed : seeds) {
-            PlacementSimulation.Outcome outcome = simulation.run(scenario, seed);
+            var secondRun = CompletableFuture.supplyAsync(() -> run(seed));
+            PlacementSimulation.Outcome outcome = run(seed);
             decisions += outcome.decisions();
-            if (!simulation.run(scenario, seed).equals(outcome)) {
+            if (!secondRun.join().equals(outcome)) {
                 failures.add(
                         describe(
                                 outcome,
@@ -52,7 +50,12 @@ final class JoinPlaceLoseRecoverTest {
     @ParameterizedTest
     @ValueSource(longs = {31, 52, 55})
     void holdsInvariantsForSeedsThatOnceFoundBugs(long seed) {
-        assertThat(simulation.run(scenario, seed).violations()).isEmpty();
+        assertThat(run(seed).violations()).isEmpty();
+    }
+
+    private static PlacementSimulation.Outcome run(long seed) {
+        return new PlacementSimulation(Scheduler.standard(), EnabledFaults.all())
+                .run(new JoinPlaceLoseRecover(), seed);
     }
 
     private static String describe(PlacementSimulation.Outcome outcome, String violation) {
@@ -65,6 +68,6 @@ final class JoinPlaceLoseRecoverTest {
         Files.writeString(
                 directory.resolve("simulation.txt"),
                 "simulation %s: %d seeds, twice each, %d decisions, %d failures%n"
-                        .formatted(scenario.name(), seeds, decisions, failures));
+                        .formatted(new JoinPlaceLoseRecover().name(), seeds, decisions, failures));
     }
 }

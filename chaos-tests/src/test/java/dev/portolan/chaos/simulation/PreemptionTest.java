@@ -8,6 +8,8 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,6 +20,7 @@ import java.util.stream.LongStream;
  * Tests preemption in the real scheduling loop, with members whose pods take time to start and
  * stop.
  */
+@Execution(ExecutionMode.CONCURRENT)
 final class PreemptionTest {
     @Test
     void lowerPriorityReplicasArePreemptedAndMoveToFreeCapacity() {

@@ -11,12 +11,15 @@ import dev.portolan.model.placement.Plan;
 import dev.portolan.scheduler.Scheduler;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 /** Tests that the invariant checks detect deliberately broken schedulers and a broken store. */
+@Execution(ExecutionMode.CONCURRENT)
 final class SafetyInvariantsTest {
     private static final Scheduler REAL_SCHEDULER = Scheduler.standard();
     private static final int SEEDS = 3;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.simulator.SimulatedFleetSpec;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,6 +18,7 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the equivalent of {@code portolan demo --story} on ephemeral ports. */
+@Tag("slow")
 class OutageStoryIT {
     private static final int NETWORK_OCTET = 30;
     private static final Duration REACTION_TIMEOUT = Duration.ofSeconds(60);

@@ -27,6 +27,7 @@ import java.util.List;
  * Tests that a latency change reaches the agents' probes, the scheduler and DNS. The clients are in
  * Virginia, and the workload can run in Frankfurt or London.
  */
+@Tag("slow")
 @Timeout(300)
 class LatencyChangeIT {
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
@@ -91,7 +92,6 @@ class LatencyChangeIT {
                 .containsExactly(FRANKFURT);
     }
 
-    @Tag("slow")
     @Test
     void latencyChangeReordersDnsAnswersForClientInMember() {
         federation.apply(

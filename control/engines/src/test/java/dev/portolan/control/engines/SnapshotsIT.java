@@ -116,6 +116,8 @@ class SnapshotsIT {
                             : new Write.Update(key(i % KEYS), content, Optional.empty());
             Awaitility.await()
                     .atMost(TIMEOUT)
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(10))
                     .ignoreException(StoreException.class)
                     .until(() -> node.store().write(write) != null);
         }
@@ -128,7 +130,7 @@ class SnapshotsIT {
         Path first = journalFiles(node.options().nodeId()).getFirst();
         Awaitility.await()
                 .atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(500))
+                .pollInterval(Duration.ofMillis(200))
                 .until(() -> {
                     node.store()
                             .write(
