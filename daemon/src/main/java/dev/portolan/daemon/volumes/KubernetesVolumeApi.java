@@ -155,7 +155,7 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
     public Optional<Instant> nodeDownSince(String node) {
         Optional<Document> found = get(ResourceKey.of(ResourceType.NODES, node));
         if (found.isEmpty()) {
-            return Optional.of(Instant.EPOCH);
+            return Optional.of(NODE_DELETED);
         }
         for (JsonNode condition : found.get().items("status", "conditions")) {
             if (condition.path("type").asText().equals("Ready")

@@ -39,11 +39,7 @@ final class HostElection {
         if (host.node().isEmpty()) {
             return Optional.of(moved(status, self, Generation.NONE));
         }
-        // The volumes of a writer hold all that it needs. Any other host may hold the only replica.
-        boolean needsNoGeneration = hasPods && !host.writer().equals(Epoch.NONE);
-        if (hostDownSince
-                .filter(since -> needsNoGeneration || since.plus(ABANDON_AFTER).isBefore(now))
-                .isPresent()) {
+        if (hostDownSince.filter(since -> mayTakeOver(host, hasPods, since, now)).isPresent()) {
             return Optional.of(
                     moved(status, self, highestPossibleGeneration(status, now))
                             .withGeneration(Epoch.NONE, Generation.NONE, Optional.empty(), false));
@@ -58,7 +54,15 @@ final class HostElection {
     }
 
     /**
-     * Returns the status that makes another node the host.
+ * A writer's node may still run its pods, so it is replaced only when Kubernetes has given them or the node up. Any other host
+ * gets time to return, because it may hold the only replica.
+ */
+private static boolean mayTakeOver(Host host, boolean hasPods, Instant downSince, Instant now) {
+return host.writer().equals(Epoch.NONE) ? downSince.plus(ABANDON_AFTER).isBefore(now) : hasPods || downSince.equals(MemberVolumeApi.NODE_DELETED);
+}
+
+/**
+ * Returns the status that makes another node the host.
      *
      * @param usedGenerations the highest number that the old host may have given to a snapshot
      */

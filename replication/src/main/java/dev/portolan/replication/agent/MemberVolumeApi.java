@@ -15,6 +15,9 @@ import java.util.function.Function;
  * Thread-safe.
  */
 public interface MemberVolumeApi {
+/** The result of {@link #nodeDownSince} for a node that does not exist. */
+Instant NODE_DELETED = Instant.EPOCH;
+
     /** Lists the VolumeGroup objects in all namespaces from a cache, skipping invalid ones. */
     List<VolumeGroup> listGroups();
 
@@ -30,7 +33,7 @@ public interface MemberVolumeApi {
     boolean updateStatus(
             GroupName group, Function<VolumeGroup, Optional<VolumeGroup.Status>> change);
 
-    /** Returns the time since which a node is not Ready or does not exist; empty if it is Ready. */
+    /** Returns the time since which a node is not Ready, or {@link #NODE_DELETED}; empty if it is Ready. */
     Optional<Instant> nodeDownSince(String node);
 
     /** Creates the PersistentVolumeClaim unless it exists. */

@@ -1,4 +1,5 @@
 package dev.portolan.replication.recovery;
+import dev.portolan.replication.view.ApplicationView;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
@@ -58,7 +59,10 @@ final class InitialGrantDecider {
                             + " members, but protection needs a single primary; scale it down to"
                             + " one member");
         }
-        if (!context.view().isReady(primary.get())) {
+        if (hasSeveralRealPods(context.view())) {
+return waiting(timers, "the workload has several replicas, and protection supports only one so far; nothing is replicated");
+}
+if (!context.view().isReady(primary.get())) {
             return waiting(
                     timers,
                     "waiting for " + primary.get() + ", which runs the workload, to become ready");
@@ -83,7 +87,14 @@ final class InitialGrantDecider {
                                                 + primary.get())));
     }
 
-    private static GroupDecision waiting(WaitTimers timers, String reason) {
+    /** One node hosts a group, so pods on other nodes would never pass their gate. Simulated pods have none. */
+private static boolean hasSeveralRealPods(ApplicationView view) {
+return view.placement().stream().flatMap(placement -> placement.spec().clusters().stream())
+.filter(share -> share.replicas() > 1).map(share -> view.members().get(share.cluster()))
+.anyMatch(member -> member != null && !member.spec().volumeGateImage().isEmpty());
+}
+
+private static GroupDecision waiting(WaitTimers timers, String reason) {
         return new GroupDecision(
                 timers,
                 List.of(),

@@ -28,7 +28,7 @@ class HostElectionTest {
         "a,  3, b, false,    , host a",
         "a,  3, c, false,    , nothing",
         "a,  3, b, true,    1, host b",
-        "a,  3,  , false, 299, nothing",
+        "a,  3,  , false, 999, nothing",
         "a,  0, b, true,  299, nothing",
         "a,  0,  , false, 301, host b"
     })
@@ -63,7 +63,12 @@ class HostElectionTest {
     }
 
     @Test
-    void aTakeoverKeepsTheLedgerAndSkipsTheNumbersThatTheLostWriterMayHaveUsed() {
+void aWriterOnADeletedNodeIsReplaced() {
+assertThat(HostElection.decide(status("a", 3, Optional.empty()), SELF, false, Optional.of(MemberVolumeApi.NODE_DELETED), NOW).map(next -> next.host().node())).contains("b");
+}
+
+@Test
+void aTakeoverKeepsTheLedgerAndSkipsTheNumbersThatTheLostWriterMayHaveUsed() {
         VolumeGroup.Status next =
                 HostElection.decide(
                                 status("a", 3, Optional.empty()), SELF, true, Optional.of(NOW), NOW)
