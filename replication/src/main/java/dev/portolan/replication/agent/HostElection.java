@@ -54,15 +54,17 @@ final class HostElection {
     }
 
     /**
- * A writer's node may still run its pods, so it is replaced only when Kubernetes has given them or the node up. Any other host
- * gets time to return, because it may hold the only replica.
- */
-private static boolean mayTakeOver(Host host, boolean hasPods, Instant downSince, Instant now) {
-return host.writer().equals(Epoch.NONE) ? downSince.plus(ABANDON_AFTER).isBefore(now) : hasPods || downSince.equals(MemberVolumeApi.NODE_DELETED);
-}
+     * A writer's node may still run its pods, so it is replaced only when Kubernetes has given them
+     * or the node up. Any other host gets time to return, because it may hold the only replica.
+     */
+    private static boolean mayTakeOver(Host host, boolean hasPods, Instant downSince, Instant now) {
+        return host.writer().equals(Epoch.NONE)
+                ? downSince.plus(ABANDON_AFTER).isBefore(now)
+                : hasPods || downSince.equals(MemberVolumeApi.NODE_DELETED);
+    }
 
-/**
- * Returns the status that makes another node the host.
+    /**
+     * Returns the status that makes another node the host.
      *
      * @param usedGenerations the highest number that the old host may have given to a snapshot
      */

@@ -15,8 +15,8 @@ import java.util.function.Function;
  * Thread-safe.
  */
 public interface MemberVolumeApi {
-/** The result of {@link #nodeDownSince} for a node that does not exist. */
-Instant NODE_DELETED = Instant.EPOCH;
+    /** The result of {@link #nodeDownSince} for a node that does not exist. */
+    Instant NODE_DELETED = Instant.EPOCH;
 
     /** Lists the VolumeGroup objects in all namespaces from a cache, skipping invalid ones. */
     List<VolumeGroup> listGroups();
@@ -33,7 +33,10 @@ Instant NODE_DELETED = Instant.EPOCH;
     boolean updateStatus(
             GroupName group, Function<VolumeGroup, Optional<VolumeGroup.Status>> change);
 
-    /** Returns the time since which a node is not Ready, or {@link #NODE_DELETED}; empty if it is Ready. */
+    /**
+     * Returns the time since which a node is not Ready, or {@link #NODE_DELETED}; empty if it is
+     * Ready.
+     */
     Optional<Instant> nodeDownSince(String node);
 
     /** Creates the PersistentVolumeClaim unless it exists. */

@@ -112,7 +112,7 @@ record PodCgroup(Path directory) {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(parent, Files::isDirectory)) {
             entries.forEach(children::add);
         } catch (DirectoryIteratorException e) {
-            rethrowUnlessGone(parent, e.getCause());
+            rethrowUnlessGone(parent, new IOException("cannot list " + parent, e));
         } catch (IOException e) {
             rethrowUnlessGone(parent, e);
         }

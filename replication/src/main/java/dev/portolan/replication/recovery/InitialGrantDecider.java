@@ -1,5 +1,4 @@
 package dev.portolan.replication.recovery;
-import dev.portolan.replication.view.ApplicationView;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
@@ -7,6 +6,7 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
+import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.util.List;
@@ -60,9 +60,12 @@ final class InitialGrantDecider {
                             + " one member");
         }
         if (hasSeveralRealPods(context.view())) {
-return waiting(timers, "the workload has several replicas, and protection supports only one so far; nothing is replicated");
-}
-if (!context.view().isReady(primary.get())) {
+            return waiting(
+                    timers,
+                    "the workload has several replicas, and protection supports only one so far;"
+                        + " nothing is replicated");
+        }
+        if (!context.view().isReady(primary.get())) {
             return waiting(
                     timers,
                     "waiting for " + primary.get() + ", which runs the workload, to become ready");
@@ -87,14 +90,19 @@ if (!context.view().isReady(primary.get())) {
                                                 + primary.get())));
     }
 
-    /** One node hosts a group, so pods on other nodes would never pass their gate. Simulated pods have none. */
-private static boolean hasSeveralRealPods(ApplicationView view) {
-return view.placement().stream().flatMap(placement -> placement.spec().clusters().stream())
-.filter(share -> share.replicas() > 1).map(share -> view.members().get(share.cluster()))
-.anyMatch(member -> member != null && !member.spec().volumeGateImage().isEmpty());
-}
+    /**
+     * One node hosts a group, so pods on other nodes would never pass their gate. Simulated pods
+     * have none.
+     */
+    private static boolean hasSeveralRealPods(ApplicationView view) {
+        return view.placement().stream()
+                .flatMap(placement -> placement.spec().clusters().stream())
+                .filter(share -> share.replicas() > 1)
+                .map(share -> view.members().get(share.cluster()))
+                .anyMatch(member -> member != null && !member.spec().volumeGateImage().isEmpty());
+    }
 
-private static GroupDecision waiting(WaitTimers timers, String reason) {
+    private static GroupDecision waiting(WaitTimers timers, String reason) {
         return new GroupDecision(
                 timers,
                 List.of(),

@@ -63,12 +63,20 @@ class HostElectionTest {
     }
 
     @Test
-void aWriterOnADeletedNodeIsReplaced() {
-assertThat(HostElection.decide(status("a", 3, Optional.empty()), SELF, false, Optional.of(MemberVolumeApi.NODE_DELETED), NOW).map(next -> next.host().node())).contains("b");
-}
+    void aWriterOnADeletedNodeIsReplaced() {
+        assertThat(
+                        HostElection.decide(
+                                        status("a", 3, Optional.empty()),
+                                        SELF,
+                                        false,
+                                        Optional.of(MemberVolumeApi.NODE_DELETED),
+                                        NOW)
+                                .map(next -> next.host().node()))
+                .contains("b");
+    }
 
-@Test
-void aTakeoverKeepsTheLedgerAndSkipsTheNumbersThatTheLostWriterMayHaveUsed() {
+    @Test
+    void aTakeoverKeepsTheLedgerAndSkipsTheNumbersThatTheLostWriterMayHaveUsed() {
         VolumeGroup.Status next =
                 HostElection.decide(
                                 status("a", 3, Optional.empty()), SELF, true, Optional.of(NOW), NOW)

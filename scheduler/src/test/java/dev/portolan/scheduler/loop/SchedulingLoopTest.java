@@ -229,6 +229,16 @@ final class SchedulingLoopTest {
     }
 
     @Test
+    void protectedWorkloadMovesToTheMemberThatAwaitsItsPod() {
+        harness.with(aCluster("fra"), aCluster("lon")).with(selectAllPolicy());
+        Document onLon = protectedApplication("orders", "lon", "lon");
+        harness.apply(onLon).apply(statefulSet("orders", "fast"));
+
+        harness.apply(onLon.edit(root -> root.withObject("/status").put("target", "fra")));
+        assertThat(harness.replicasByCluster("orders-statefulset")).isEqualTo(Map.of("fra", 1));
+    }
+
+    @Test
     void doesNotOvercommitCapacityWithinBatch() {
         harness.with(aCluster("fra").withCores(4), aCluster("lon").withCores(4))
                 .with(selectAllPolicy());

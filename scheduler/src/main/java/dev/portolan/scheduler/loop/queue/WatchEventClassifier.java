@@ -94,7 +94,9 @@ public final class WatchEventClassifier {
             return Scope.EVERYTHING;
         }
         if (type.equals(ResourceType.PROTECTED_APPLICATIONS)) {
-            return differs(event, "spec") || differs(event, "status", "primary")
+            return differs(event, "spec")
+                            || differs(event, "status", "primary")
+                            || differs(event, "status", "target")
                     ? Scope.APPLICATION
                     : Scope.NOTHING;
         }
