@@ -96,7 +96,6 @@
     <!-- From 33.5, Maps.immutableEntry returns a java.util class. Atomix's Kryo reflects on it, which
          would need another add-opens flag. -->
     <guava.version>33.4.8-jre</guava.version>
-    <hash4j.version>0.31.0</hash4j.version>
     <jackson.version>2.22.4</jackson.version>
     <jackson3.version>3.2.3</jackson3.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -441,11 +440,6 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.dynatrace.hash4j</groupId>
-        <artifactId>hash4j</artifactId>
-        <version>${hash4j.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

@@ -91,7 +91,7 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /** Waits until the process exits with 0, and returns its output. */
-    String awaitOutput(Duration timeout) throws IOException {
+    public String awaitOutput(Duration timeout) throws IOException {
         try {
             if (!process.waitFor(timeout) || process.exitValue() != 0) {
                 throw new IOException(

@@ -1,55 +1,35 @@
 package dev.portolan.benchmarks.volumes;
 
 import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
-import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.Generation;
-import dev.portolan.model.volume.GroupName;
-import dev.portolan.replication.generation.GenerationId;
-import dev.portolan.replication.generation.GenerationStore;
-import dev.portolan.replication.generation.StagedGeneration;
-import dev.portolan.replication.generation.WritePause;
-import dev.portolan.replication.mover.GenerationReceiver;
-import dev.portolan.replication.mover.GenerationSender;
-import dev.portolan.replication.mover.PeerAuthority;
-import dev.portolan.replication.mover.PeerTls;
-import dev.portolan.replication.mover.ReceiverPolicy;
+import dev.portolan.benchmarks.volumes.ReplicationPair.Round;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The suite {@code portolan bench volumes}: full and incremental volume replication from disk to
- * disk over loopback.
- *
- * <p>Replication copies generations: complete, numbered snapshots of a group of volumes. The epoch
- * is the group's fencing token, and stays the same here because nothing fails over.
+ * The suite {@code portolan bench volumes}: volume replication from disk to disk over loopback,
+ * beside rsync and restic. All three encrypt and sync. The mover's times include its snapshot. The
+ * content is incompressible, and in the page cache.
  */
 public final class VolumesSuite implements BenchmarkSuite {
-    private static final GroupName GROUP = new GroupName(new Namespace("bench"), "db", "data");
-    private static final ClusterName MEMBER = new ClusterName("fra");
-    private static final PeerTls TLS = PeerAuthority.create(Instant.now()).issue(MEMBER).tls();
-    private static final Epoch EPOCH = new Epoch(1);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MEBIBYTE = 1 << 20;
-    private static final int PAGE_BYTES = 16 * 1024;
-    private static final int SMALL_FILE_BYTES = 4 * 1024;
+    private static final int DATABASE_FILES = 16;
+    private static final int DATABASE_PAGE_BYTES = 4096;
+    private static final int SMALL_FILE_BYTES = 256;
+    private static final List<String> SMALL_FILES_JVM_OPTIONS =
+            List.of("-Xmx320m", "-XX:+UseSerialGC");
 
     @Override
     public String name() {
@@ -58,189 +38,180 @@ public final class VolumesSuite implements BenchmarkSuite {
 
     @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
-        measureDatabase(quick ? 40 : 200, 20).forEach(rows);
-        measureIncrementalCopy(quick ? 128 : 1024).forEach(rows);
-        measureSmallFiles(quick ? 1_000 : 10_000).forEach(rows);
+        if (!VolumeTools.isInstalled("rsync")) {
+            throw new IOException("the goals for volumes are relative to rsync: install it");
+        }
+        // The first run warms up the JVM, as an agent that has been running is.
+        measureDatabase(64, false, _ -> {});
+        measureDatabase(quick ? 128 : 2048, VolumeTools.isInstalled("restic"), rows);
+        if (ReflinkPause.isPossible()) {
+            measurePause(quick ? 160 : 10_240, rows);
+        } else {
+            System.err.println("volumes: the pause with reflinks needs root and mkfs.xfs; skipped");
+        }
+        measureSmallFiles(quick ? 10_000 : 1_000_000, rows);
     }
 
-    private static List<ResultRow> measureDatabase(int mebibytes, int files) throws Exception {
-        try (ReplicationPair pair = ReplicationPair.open()) {
-            fill(pair.volume(), files, mebibytes / files * MEBIBYTE);
-            CopyResult first = pair.replicate(1);
-            long changedBytes = changeOnePercent(pair.volume());
-            CopyResult second = pair.replicate(2);
-            return List.of(
-                    ResultRow.of(
-                            "first copy of %d MiB in %d files".formatted(mebibytes, files),
-                            mebibytes / first.transferSeconds(),
-                            "MiB/s",
-                            new ResultRow.Goal.AtLeast(100)),
-                    ResultRow.of(
-                            "sent after 1 % of all pages changed, relative to the changed bytes",
-                            (double) second.transfer().bytesOnWire() / changedBytes,
-                            "times",
-                            new ResultRow.Goal.AtMost(1.1)));
-        }
-    }
-
-    private static List<ResultRow> measureIncrementalCopy(int mebibytes) throws Exception {
-        try (ReplicationPair pair = ReplicationPair.open()) {
-            fill(pair.volume(), mebibytes / 64, 64 * MEBIBYTE);
-            pair.replicate(1);
-            changeOnePercent(pair.volume());
-            CopyResult second = pair.replicate(2);
-            String label = "%d MiB with 1 %% of all pages changed: ".formatted(mebibytes);
-            return List.of(
-                    ResultRow.of(
-                            label + "moved",
-                            (double) second.transfer().bytesOnWire() / MEBIBYTE,
-                            "MiB",
-                            new ResultRow.Goal.AtMost(1.1 * mebibytes / 100)),
-                    ResultRow.of(
-                            label + "writers paused by the snapshot",
-                            second.frozenSeconds(),
-                            "s",
-                            new ResultRow.Goal.AtMost(mebibytes / 400.0)),
-                    ResultRow.of(
-                            label + "from the snapshot to a durable copy",
-                            second.snapshotSeconds() + second.transferSeconds(),
-                            "s",
-                            new ResultRow.Goal.AtMost(mebibytes / 100.0)));
-        }
-    }
-
-    private static List<ResultRow> measureSmallFiles(int files) throws Exception {
-        try (ReplicationPair pair = ReplicationPair.open()) {
-            fill(pair.volume(), files, SMALL_FILE_BYTES);
-            CopyResult first = pair.replicate(1);
-            return List.of(
-                    ResultRow.of(
-                            "%d files of 4 KiB: from the snapshot to a durable copy"
-                                    .formatted(files),
-                            files / (first.snapshotSeconds() + first.transferSeconds()),
-                            "files/s",
-                            new ResultRow.Goal.AtLeast(1_000)));
-        }
-    }
-
-    /**
-     * The measurements of replicating one generation.
-     *
-     * @param frozenSeconds the time during which writes to the volume must pause
-     * @param snapshotSeconds the time until the snapshot is durable, including that pause
-     * @param transferSeconds the time from then until the replica is durable and acknowledged
-     */
-    private record CopyResult(
-            double frozenSeconds,
-            double snapshotSeconds,
-            double transferSeconds,
-            GenerationSender.TransferStats transfer) {}
-
-    /**
-     * A source volume with its generation store, and a receiver with its own store on the same
-     * disk.
-     */
-    private record ReplicationPair(
-            ScratchDirectory directory,
-            Path volume,
-            GenerationStore source,
-            ServerSocket listener,
-            GenerationReceiver receiver)
-            implements AutoCloseable {
-
-        static ReplicationPair open() throws IOException {
-            ScratchDirectory directory = ScratchDirectory.create("portolan-bench-volumes");
-            Path root = directory.path();
-            GenerationStore replicaStore = GenerationStore.open(GROUP, root.resolve("copy"));
-            ReceiverPolicy.Decision acceptAll =
-                    new ReceiverPolicy.Admitted(
-                            replicaStore,
-                            staged -> {
-                                staged.commit();
-                                return Optional.empty();
-                            });
-            ServerSocket listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-            return new ReplicationPair(
-                    directory,
-                    Files.createDirectories(root.resolve("volume")),
-                    GenerationStore.open(GROUP, root.resolve("source")),
-                    listener,
-                    GenerationReceiver.start(listener, hello -> acceptAll, TLS, TIMEOUT));
-        }
-
-        CopyResult replicate(long number) throws IOException {
-            GenerationId id = new GenerationId(EPOCH, new Generation(number));
-            long start = System.nanoTime();
-            try (StagedGeneration staged =
-                            source.stageSnapshot(
-                                    id,
-                                    Map.of("data", volume),
-                                    WritePause.stoppedAt(Instant.EPOCH));
-                    Socket socket =
-                            new Socket(listener.getInetAddress(), listener.getLocalPort())) {
-                final double frozenSeconds = secondsSince(start);
-                staged.commit();
-                final double snapshotSeconds = secondsSince(start);
-                socket.setSoTimeout((int) TIMEOUT.toMillis());
-                long transferStart = System.nanoTime();
-                GenerationSender.TransferStats transfer =
-                        new GenerationSender(MEMBER, TLS)
-                                .send(socket, MEMBER, source, staged.manifest(), EPOCH);
-                return new CopyResult(
-                        frozenSeconds, snapshotSeconds, secondsSince(transferStart), transfer);
+    private static void measureDatabase(int mebibytes, boolean withRestic, Consumer<ResultRow> rows)
+            throws Exception {
+        try (var scratch = ScratchDirectory.create("portolan-bench-volumes")) {
+            var tools = new VolumeTools(scratch.path());
+            Path volume = scratch.path().resolve("volume");
+            List<Path> files = fill(volume, DATABASE_FILES, mebibytes / DATABASE_FILES * MEBIBYTE);
+            try (var mover = new ReplicationPair(volume, scratch.path());
+                    var rsync =
+                            new RsyncOverTls(
+                                    tools,
+                                    Files.createDirectory(scratch.path().resolve("rsync")))) {
+                var contest = new Contest(tools, volume, mover, rsync, withRestic);
+                rows.accept(
+                        contest.run().timeRow("first copy of %d MiB".formatted(mebibytes), 1.2));
+                long changedBytes = changeOnePercent(files);
+                Results changed = contest.run();
+                String label = "1 %% of the 4 KiB pages of %d MiB changed".formatted(mebibytes);
+                rows.accept(changed.timeRow(label, 2.0 / 3));
+                rows.accept(
+                        new ResultRow(
+                                label + ": bytes moved",
+                                (double) changed.mover().bytesOnWire() / changedBytes,
+                                "times the changed bytes",
+                                new ResultRow.Goal.AtMost(1.2),
+                                Optional.of(
+                                        format(
+                                                "rsync %.2f",
+                                                (double) changed.rsync().bytesOnWire()
+                                                        / changedBytes))));
             }
         }
+    }
 
-        private static double secondsSince(long startNanos) {
-            return (System.nanoTime() - startNanos) / 1e9;
-        }
-
-        @Override
-        public void close() throws IOException {
-            receiver.close();
-            directory.close();
+    private record Contest(
+            VolumeTools tools,
+            Path volume,
+            ReplicationPair mover,
+            RsyncOverTls rsync,
+            boolean withRestic) {
+        Results run() throws IOException, InterruptedException {
+            tools.settle();
+            Round ours = mover.replicate();
+            tools.settle();
+            Round theirs = rsync.replicate(volume);
+            return new Results(
+                    ours,
+                    theirs,
+                    withRestic ? format(", restic %.1f s", tools.restic(volume)) : "");
         }
     }
 
-    /** Writes files of random bytes, 100 per directory. */
-    private static void fill(Path volume, int files, int fileBytes) throws IOException {
-        Random random = new Random(1);
+    private record Results(Round mover, Round rsync, String restic) {
+        ResultRow timeRow(String label, double goal) {
+            return new ResultRow(
+                    label,
+                    mover.seconds() / rsync.seconds(),
+                    "times rsync's time",
+                    new ResultRow.Goal.AtMost(goal),
+                    Optional.of(
+                            format(
+                                    "Portolan %.2f s, rsync %.2f s%s",
+                                    mover.seconds(), rsync.seconds(), restic)));
+        }
+    }
+
+    private static void measurePause(int mebibytes, Consumer<ResultRow> rows) throws IOException {
+        try (var scratch = ScratchDirectory.create("portolan-bench-volumes")) {
+            rows.accept(
+                    ResultRow.of(
+                            "longest pause of a busy writer for a snapshot of %d MiB, with reflinks"
+                                    .formatted(mebibytes),
+                            new ReflinkPause().measure(new VolumeTools(scratch.path()), mebibytes),
+                            "ms",
+                            new ResultRow.Goal.AtMost(200)));
+        }
+    }
+
+    private static void measureSmallFiles(int count, Consumer<ResultRow> rows) throws Exception {
+        try (var scratch = ScratchDirectory.create("portolan-bench-volumes")) {
+            var tools = new VolumeTools(scratch.path());
+            Path volume = scratch.path().resolve("volume");
+            fill(volume, count, SMALL_FILE_BYTES);
+            tools.settle();
+            List<String> result =
+                    tools.output(
+                                    ChildProcess.javaCommand(
+                                            SMALL_FILES_JVM_OPTIONS,
+                                            SmallFilesProcess.class,
+                                            List.of(volume.toString(), scratch.path().toString())))
+                            .lines()
+                            .filter(line -> line.startsWith("result "))
+                            .flatMap(line -> Stream.of(line.split(" ", -1)))
+                            .toList();
+            rows.accept(
+                    ResultRow.of(
+                            "%d small files: peak memory of sender and receiver together"
+                                    .formatted(count),
+                            Double.parseDouble(result.get(2)) / 1024,
+                            "MiB",
+                            new ResultRow.Goal.AtMost(512)));
+            // An unchanged round writes nothing, so the volume can stand in for rsync's copy of it.
+            try (var rsync = new RsyncOverTls(tools, volume)) {
+                var unchanged =
+                        new Results(
+                                new Round(Double.parseDouble(result.get(1)), 0),
+                                rsync.replicate(volume),
+                                "");
+                rows.accept(
+                        unchanged.timeRow(
+                                "%d small files: an unchanged round".formatted(count), 1.5));
+            }
+        }
+    }
+
+    /** Writes files of random bytes, 1000 per directory, and returns those of the first. */
+    private static List<Path> fill(Path volume, int count, int fileBytes) throws IOException {
+        var random = new Random(1);
         byte[] chunk = new byte[Math.min(fileBytes, MEBIBYTE)];
-        for (int i = 0; i < files; i++) {
-            Path directory = Files.createDirectories(volume.resolve("folder-" + i / 100));
-            try (var out = Files.newOutputStream(directory.resolve("file-" + i))) {
+        List<Path> files = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Path directory = volume.resolve("folder-" + i / 1000);
+            if (i % 1000 == 0) {
+                Files.createDirectories(directory);
+            }
+            Path file = directory.resolve("file-" + i);
+            try (var out = Files.newOutputStream(file)) {
                 for (int written = 0; written < fileBytes; written += chunk.length) {
                     random.nextBytes(chunk);
                     out.write(chunk);
                 }
             }
+            if (i < 1000) {
+                files.add(file);
+            }
         }
+        return files;
     }
 
-    /**
-     * Overwrites every hundredth page of each file, from a random offset.
-     *
-     * @return the number of bytes changed
-     */
-    private static long changeOnePercent(Path volume) throws IOException {
-        Random random = new Random(2);
-        byte[] page = new byte[PAGE_BYTES];
+    /** Overwrites each page with a probability of 1 %, and returns the number of bytes changed. */
+    private static long changeOnePercent(List<Path> files) throws IOException {
+        var random = new Random(2);
+        byte[] page = new byte[DATABASE_PAGE_BYTES];
         long changedBytes = 0;
-        List<Path> files;
-        try (Stream<Path> found = Files.walk(volume)) {
-            files = found.filter(Files::isRegularFile).toList();
-        }
         for (Path path : files) {
             try (var file = new RandomAccessFile(path.toFile(), "rw")) {
-                long pages = file.length() / PAGE_BYTES;
-                for (long pageIndex = random.nextInt(100); pageIndex < pages; pageIndex += 100) {
-                    random.nextBytes(page);
-                    file.seek(pageIndex * PAGE_BYTES);
-                    file.write(page);
-                    changedBytes += PAGE_BYTES;
+                long length = file.length();
+                for (long offset = 0; offset < length; offset += page.length) {
+                    if (random.nextInt(100) == 0) {
+                        random.nextBytes(page);
+                        file.seek(offset);
+                        file.write(page);
+                        changedBytes += page.length;
+                    }
                 }
             }
         }
         return changedBytes;
+    }
+
+    private static String format(String pattern, Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
     }
 }

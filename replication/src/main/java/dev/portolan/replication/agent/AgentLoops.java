@@ -13,9 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Runs the periodic tasks of a volume agent, each on a virtual thread. An unexpected exception is
- * logged, and the task runs again after a backoff. Tasks wait while the simulated machine is
- * paused. {@link #close} stops them all.
+ * Runs the periodic tasks of a volume agent, each on a platform thread: a snapshot on a virtual
+ * thread would keep its carrier from lease renewals. An unexpected exception is logged, and the
+ * task runs again after a backoff. Tasks wait while the simulated machine is paused. {@link #close}
+ * stops them all.
  */
 final class AgentLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgentLoops.class);
@@ -47,7 +48,10 @@ final class AgentLoops implements AutoCloseable {
      */
     void repeat(String name, Supplier<Duration> iteration) {
         Thread thread =
-                Thread.ofVirtual().name(owner + "-" + name).unstarted(() -> loop(name, iteration));
+                Thread.ofPlatform()
+                        .daemon()
+                        .name(owner + "-" + name)
+                        .unstarted(() -> loop(name, iteration));
         threads.add(thread);
         thread.start();
     }

@@ -23,8 +23,8 @@ import java.util.TreeMap;
 /**
  * Sends the newest snapshot (generation) of a volume group from the primary, the member cluster
  * that writes it, to the members that hold copies (targets). Each target has at most one transfer
- * in flight, on its own virtual thread, so a slow target delays neither snapshots nor other
- * targets. Thread-safe.
+ * in flight, on its own thread, so a slow target delays neither snapshots nor other targets.
+ * Thread-safe.
  */
 final class GenerationReplicator {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationReplicator.class);
@@ -82,7 +82,8 @@ final class GenerationReplicator {
                             .isPresent();
             if (due && !progress.inFlight) {
                 progress.inFlight = true;
-                Thread.ofVirtual()
+                Thread.ofPlatform()
+                        .daemon()
                         .name("generation-sender-" + target.member())
                         .start(() -> transfer(target, progress, epoch));
             }

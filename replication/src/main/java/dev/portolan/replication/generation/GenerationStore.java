@@ -1,64 +1,76 @@
 package dev.portolan.replication.generation;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.ReplicationException;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.portolan.replication.pages.PageReader;
+import dev.portolan.replication.pages.PageStore;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The on-disk store of one volume group's numbered snapshots (generations) on one member.
- * Generation 41, taken under the fencing token (epoch) 5, has {@code e5-g41/manifest} and {@code
- * e5-g41/content/CLAIM/PATH}.
+ * Generation 41, taken under the fencing token (epoch) 5, is the file {@code e5-g41.manifest}. It
+ * refers to pages in {@code packs/}, which all generations share. No file of a tenant exists in the
+ * store under its own name, owner or mode.
  *
- * <p>A generation is built in {@code staging-…}, synced, and published by an atomic rename. Removal
- * is also a rename, so a power loss never leaves a partial generation. Generations are immutable.
- * The store retains the newest {@link #RETAINED_GENERATIONS}, and the last corrupt one as {@code
- * damaged-e5-g41} for inspection.
+ * <p>The pages are synced before the manifest is renamed into place, so a power loss never leaves a
+ * partial generation. Generations are immutable.
  *
- * <p>Thread-safe. Throws {@link ReplicationException} on I/O errors.
+ * <p>A volume is a directory or a block device. Its path is trusted, and everything below it is
+ * hostile. Thread-safe. The methods that read or write volumes keep their thread busy, so call them
+ * on a platform thread. Throws {@link ReplicationException} on I/O errors.
  */
 public final class GenerationStore {
-    /** The number of generations that pruning retains. */
+    /** The number of generations that pruning retains, unless {@link #retain} sets another. */
     public static final int RETAINED_GENERATIONS = 2;
 
-    private static final Logger LOG = LoggerFactory.getLogger(GenerationStore.class);
+    /** Each file is read again after this many snapshots, whatever its stamp says. */
+    private static final int STAMP_LIFETIME_SNAPSHOTS = 1000;
+
+    /** The free space that a transfer leaves for manifests and for the agent's ledger. */
+    private static final long RESERVED_BYTES = 16 << 20;
+
+    /** The stamps of the last snapshot, which are valid until a stored page is lost. */
+    private record LastSnapshot(SnapshotBuilder.Snapshot snapshot, long lossCount) {}
 
     private final GroupName group;
-    private final GenerationLayout layout;
+    private final Path root;
+    private final GenerationCatalog catalog;
+    private final PageStore pages;
+    private final StoreMaintenance maintenance;
+    private final AtomicReference<Optional<LastSnapshot>> lastSnapshot =
+            new AtomicReference<>(Optional.empty());
 
-    /** Guarded by this. */
-    private final TreeMap<GenerationId, GenerationManifest> complete;
-
-    /** Guarded by this. */
-    private final Map<GenerationId, Integer> pinCounts = new HashMap<>();
-
-    private GenerationStore(
-            GroupName group,
-            GenerationLayout layout,
-            Map<GenerationId, GenerationManifest> complete) {
+    private GenerationStore(GroupName group, Path root, PageStore pages) {
         this.group = group;
-        this.layout = layout;
-        this.complete = new TreeMap<>(complete);
+        this.root = root;
+        this.pages = pages;
+        catalog = new GenerationCatalog(group, root);
+        maintenance = new StoreMaintenance(catalog, pages);
     }
 
     /** Opens the store in {@code root}, and cleans up after a crash. */
     public static GenerationStore open(GroupName group, Path root) {
-        var layout = new GenerationLayout(group, root);
         try {
-            return new GenerationStore(group, layout, layout.recover());
+            Path packs = root.resolve("packs");
+            DurableFileOps.createDirectories(packs);
+            Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+            var store = new GenerationStore(group, root, PageStore.open(packs));
+            store.catalog.recover();
+            store.maintenance.quarantineIncomplete();
+            return store;
         } catch (IOException e) {
             throw new ReplicationException("cannot open the generations in " + root, e);
         }
@@ -68,27 +80,40 @@ public final class GenerationStore {
         return group;
     }
 
+    /** Sets the number of newest generations that later commits retain. */
+    public void retain(int generations) {
+        if (generations < 1) {
+            throw new IllegalArgumentException("cannot retain " + generations + " generations");
+        }
+        catalog.retain(generations);
+    }
+
+    /** Returns the complete generations, newest first. */
+    public List<GenerationManifest> all() {
+        return catalog.all();
+    }
+
     /** Returns the newest complete generation. */
-    public synchronized Optional<GenerationManifest> newest() {
-        return complete.isEmpty() ? Optional.empty() : Optional.of(complete.lastEntry().getValue());
+    public Optional<GenerationManifest> newest() {
+        return catalog.newestThat(_ -> true);
     }
 
     /**
      * Returns the generation with this number; if there are several, the one with the highest
      * epoch.
      */
-    public synchronized Optional<GenerationManifest> find(Generation number) {
-        return complete.descendingMap().values().stream()
-                .filter(manifest -> manifest.id().number().equals(number))
-                .findFirst();
+    public Optional<GenerationManifest> find(Generation number) {
+        return catalog.newestThat(manifest -> manifest.id().number().equals(number));
     }
 
     /** Protects the newest generation from pruning while it is read. */
-    public synchronized Optional<Pin> pinNewest() {
-        return newest().map(manifest -> {
-            pinCounts.merge(manifest.id(), 1, Integer::sum);
-            return new Pin(manifest);
-        });
+    public Optional<Pin> pinNewest() {
+        return catalog.pin(_ -> true).map(Pin::new);
+    }
+
+    /** Protects the generation with this manifest digest from pruning while it is read. */
+    public Optional<Pin> pin(String digest) {
+        return catalog.pin(manifest -> manifest.digest().equals(digest)).map(Pin::new);
     }
 
     /** A handle that protects a generation from pruning until it is closed. */
@@ -105,88 +130,123 @@ public final class GenerationStore {
 
         @Override
         public void close() {
-            synchronized (GenerationStore.this) {
-                pinCounts.computeIfPresent(
-                        manifest.id(), (id, count) -> count == 1 ? null : count - 1);
-            }
+            catalog.unpin(manifest.id());
         }
-    }
-
-    /** Returns the path of a file in a complete generation. */
-    public Path file(GenerationId id, ManifestEntry.RegularFile entry) {
-        return GenerationLayout.contentPath(layout.directory(id), entry);
     }
 
     /**
-     * Copies the volumes into a staging directory. Begins the pause once, and ends it before this
-     * call returns.
+     * Retains the last generation that a peer acknowledged, until it acknowledges another or the
+     * epoch changes, so that the next transfer can send only the differences from it.
+     */
+    public void keepAsTransferBase(ClusterName peer, GenerationManifest manifest) {
+        catalog.keepAsTransferBase(peer, manifest.id());
+    }
+
+    public Path manifestFile(GenerationManifest manifest) {
+        return catalog.file(manifest.id());
+    }
+
+    /** Returns the pages of all generations. Add pages only while a staged generation is open. */
+    public PageStore pages() {
+        return pages;
+    }
+
+    /**
+     * Snapshots the volumes. Copies what changed while the application runs, then begins the pause
+     * once for a final pass, and ends it before this call returns.
      *
-     * @param claimDirectories the volume directories, by claim name
+     * @param volumes the volumes' paths, by claim name
      */
     public StagedGeneration stageSnapshot(
-            GenerationId id, Map<String, Path> claimDirectories, WritePause pause) {
-        Path staging = createStagingDirectory(id);
-        try (WritePause.Paused paused = pause.begin()) {
-            List<ManifestEntry> entries =
-                    new LiveVolumes(claimDirectories)
-                            .copyTo(staging.resolve(GenerationLayout.CONTENT));
-            return new StagedGeneration(
-                    this,
-                    staging,
-                    new GenerationManifest(
-                            group, id, paused.since(), paused.applicationConsistent(), entries));
+            GenerationId id, Map<String, Path> volumes, WritePause pause) {
+        StagedGeneration staged = stage();
+        boolean built = false;
+        try {
+            snapshot(staged, id, volumes, pause);
+            built = true;
+            return staged;
         } catch (IOException | IllegalArgumentException e) {
-            discard(staging);
             throw new ReplicationException("cannot take snapshot " + id + " of " + group, e);
+        } finally {
+            if (!built) {
+                staged.close();
+            }
         }
     }
 
-    /** Creates an empty staging directory for a generation that is being received. */
-    public StagedGeneration stageIncoming(GenerationManifest manifest) {
-        return new StagedGeneration(this, createStagingDirectory(manifest.id()), manifest);
+    private void snapshot(
+            StagedGeneration staged, GenerationId id, Map<String, Path> volumes, WritePause pause)
+            throws IOException {
+        Optional<GenerationManifest> newest = catalog.pin(_ -> true);
+        try {
+            long lossCount = staged.lossCountAtStart();
+            ChangeStamps stamps =
+                    lastSnapshot
+                            .getAndSet(Optional.empty())
+                            .filter(last ->
+                                    last.lossCount() == lossCount
+                                            && newest.equals(
+                                                    Optional.of(last.snapshot().manifest())))
+                            .map(last -> last.snapshot().stamps())
+                            .orElseGet(ChangeStamps::new);
+            stamps.expire(
+                    Math.floorMod(id.number().value(), STAMP_LIFETIME_SNAPSHOTS),
+                    STAMP_LIFETIME_SNAPSHOTS);
+            SnapshotBuilder.Snapshot snapshot =
+                    new SnapshotBuilder(group, id, volumes, pages)
+                            .build(
+                                    new SnapshotBuilder.Base(
+                                            newest.map(this::manifestFile), stamps),
+                                    staged,
+                                    pause);
+            staged.setManifest(snapshot.manifest());
+            lastSnapshot.set(Optional.of(new LastSnapshot(snapshot, lossCount)));
+        } finally {
+            newest.ifPresent(manifest -> catalog.unpin(manifest.id()));
+        }
     }
 
-    void commit(StagedGeneration staged) {
-        GenerationManifest manifest = staged.manifest();
+    /**
+     * Starts a generation that a peer is about to send. First quarantines the generations that are
+     * damaged, so that the transfer neither builds on them nor skips their lost pages.
+     */
+    public StagedGeneration stageIncoming() {
+        StagedGeneration staged = stage();
         try {
-            staged.makeDurable();
-            synchronized (this) {
-                Optional<GenerationManifest> existing =
-                        Optional.ofNullable(complete.get(manifest.id()));
-                if (existing.equals(Optional.of(manifest))) {
-                    discard(staged.directory());
-                    return;
-                }
-                if (existing.isPresent()) {
-                    drop(manifest.id());
-                }
-                layout.rename(staged.directory(), layout.directory(manifest.id()));
-                complete.put(manifest.id(), manifest);
+            maintenance.quarantineIncomplete();
+            return staged;
+        } catch (IOException e) {
+            staged.close();
+            throw new ReplicationException("cannot check the generations of " + group, e);
+        }
+    }
+
+    private StagedGeneration stage() {
+        try {
+            maintenance.scrub();
+            return new StagedGeneration(root, catalog, pages, maintenance);
+        } catch (IOException e) {
+            throw new ReplicationException("cannot write generations of " + group, e);
+        }
+    }
+
+    /** Checks that the disk has room for this many more bytes of pages. */
+    public void checkRoomFor(long bytes) {
+        try {
+            long freeBytes = Files.getFileStore(root).getUsableSpace();
+            if (bytes + RESERVED_BYTES > freeBytes) {
+                throw new ReplicationException(
+                        "the disk of "
+                                + root
+                                + " is full: the generation needs "
+                                + Math.ceilDiv(bytes + RESERVED_BYTES, 1 << 20)
+                                + " MiB, and "
+                                + (freeBytes >> 20)
+                                + " MiB are free");
             }
         } catch (IOException e) {
-            throw new ReplicationException(
-                    "cannot commit generation " + manifest.id() + " of " + group, e);
+            throw new ReplicationException("cannot read the free space of " + root, e);
         }
-        prune();
-    }
-
-    private synchronized void prune() {
-        int surplus = complete.size() - RETAINED_GENERATIONS;
-        for (GenerationId id : List.copyOf(complete.keySet()).subList(0, Math.max(0, surplus))) {
-            if (!pinCounts.containsKey(id)) {
-                try {
-                    drop(id);
-                } catch (IOException e) {
-                    // The commit has still succeeded. The next one prunes again.
-                    LOG.warn("event=prune-failed group={} id={} reason=\"{}\"", group, id, e);
-                }
-            }
-        }
-    }
-
-    private void drop(GenerationId id) throws IOException {
-        layout.delete(id);
-        complete.remove(id);
     }
 
     /**
@@ -194,26 +254,18 @@ public final class GenerationStore {
      * generation from which the group's new writer started. They contain writes that the new writer
      * lacks.
      */
-    public synchronized void dropDiverged(Epoch epoch, Generation floor) {
+    public void dropDiverged(Epoch epoch, Generation floor) {
         try {
-            for (GenerationId id : List.copyOf(complete.keySet())) {
-                if (id.epoch().compareTo(epoch) < 0 && id.number().compareTo(floor) > 0) {
-                    drop(id);
-                    LOG.info("event=generation-dropped group={} id={} floor={}", group, id, floor);
-                }
-            }
+            catalog.dropDiverged(epoch, floor);
         } catch (IOException e) {
             throw new ReplicationException("cannot drop generations of " + group, e);
         }
     }
 
-    /** Moves a corrupt generation aside for inspection. */
-    public synchronized void quarantine(GenerationManifest manifest) {
+    /** Removes a corrupt generation, and keeps its manifest for inspection. */
+    public void quarantine(GenerationManifest manifest) {
         try {
-            if (complete.containsKey(manifest.id())) {
-                layout.quarantine(manifest.id(), "content verification failed");
-                complete.remove(manifest.id());
-            }
+            catalog.quarantine(manifest, "content verification failed");
         } catch (IOException e) {
             throw new ReplicationException(
                     "cannot quarantine " + manifest.id() + " of " + group, e);
@@ -223,11 +275,7 @@ public final class GenerationStore {
     /** Checks every page of a complete generation against its digest. */
     public void verify(GenerationManifest manifest) {
         try {
-            for (ManifestEntry entry : manifest.entries()) {
-                if (entry instanceof ManifestEntry.RegularFile regularFile) {
-                    PageFiles.verify(file(manifest.id(), regularFile), regularFile);
-                }
-            }
+            maintenance.verify(manifest);
         } catch (IOException e) {
             throw new ReplicationException(
                     "generation " + manifest.id() + " of " + group + " is damaged", e);
@@ -235,65 +283,90 @@ public final class GenerationStore {
     }
 
     /**
-     * Verifies a generation and replaces the volumes' content with it. Safe to repeat after an
-     * interruption.
+     * Verifies a generation and durably replaces the content of its volumes. A damaged generation
+     * is quarantined, and the volumes stay as they are. Safe to repeat after an interruption.
      *
-     * @param claimDirectories the volume directories, by claim name
+     * @param volumes the volumes' paths, by claim name
      */
-    public void restore(GenerationManifest manifest, Map<String, Path> claimDirectories) {
-        verify(manifest);
+    public void restore(GenerationManifest manifest, Map<String, Path> volumes) {
+        Optional<GenerationManifest> pinned = catalog.pin(manifest::equals);
         try {
-            new LiveVolumes(claimDirectories)
-                    .restore(manifest.entries(), layout.directory(manifest.id()));
-        } catch (IOException e) {
+            verifyOrQuarantine(manifest);
+            try (ManifestReader entries = ManifestReader.open(manifestFile(manifest))) {
+                VolumeRestorer.checkTargets(entries, volumes);
+            }
+            try (ManifestReader entries = ManifestReader.open(manifestFile(manifest));
+                    PageReader reader = pages.reader();
+                    var restorer = new VolumeRestorer(reader)) {
+                restorer.restore(entries, volumes);
+            }
+        } catch (IOException | IllegalArgumentException e) {
             throw new ReplicationException("cannot restore " + manifest.id() + " of " + group, e);
+        } finally {
+            pinned.ifPresent(_ -> catalog.unpin(manifest.id()));
         }
     }
 
-    /** Returns true if the current content of the volumes equals the manifest. */
-    public boolean matchesVolumes(GenerationManifest manifest, Map<String, Path> claimDirectories) {
+    private void verifyOrQuarantine(GenerationManifest manifest) throws IOException {
         try {
-            return new LiveVolumes(claimDirectories).scan().equals(manifest.entries());
+            maintenance.verify(manifest);
+        } catch (DamagedGenerationException e) {
+            catalog.quarantine(manifest, String.valueOf(e.getMessage()));
+            maintenance.quarantineIncomplete();
+            throw e;
+        }
+    }
+
+    /** Returns true if the volumes, which nothing writes, have the generation's content. */
+    public boolean matchesVolumes(GenerationManifest manifest, Map<String, Path> volumes) {
+        // The answer decides whether writes are discarded, so every byte is compared.
+        lastSnapshot.set(Optional.empty());
+        try (StagedGeneration current =
+                        stageSnapshot(manifest.id(), volumes, WritePause.stoppedAt(Instant.EPOCH));
+                ManifestReader actual = ManifestReader.open(current.manifestFile());
+                ManifestReader expected = ManifestReader.open(manifestFile(manifest))) {
+            while (expected.next()) {
+                if (!actual.next() || !actual.entry().isEquivalentTo(expected.entry())) {
+                    return false;
+                }
+            }
+            return !actual.next();
         } catch (IOException e) {
-            throw new ReplicationException("cannot read the volumes of " + group, e);
+            throw new ReplicationException("cannot compare the volumes of " + group, e);
         }
     }
 
     /**
      * Copies a deposed writer's volumes, which may hold unreplicated writes, to {@code
-     * divergence-eN} for manual recovery, unless that directory exists. The copy is never deleted
-     * automatically.
+     * divergence-eN/content/CLAIM} for manual recovery, unless that copy exists. It has no owners,
+     * setuid bits or device nodes, and is never deleted automatically.
      *
-     * @return the divergence directory
+     * @return the directory {@code divergence-eN}
      */
-    public Path preserveDivergence(Epoch epoch, Instant now, Map<String, Path> claimDirectories) {
-        Path target = layout.divergenceDirectory(epoch);
+    public Path preserveDivergence(Epoch epoch, Instant now, Map<String, Path> volumes) {
+        Path target = root.resolve("divergence-e" + epoch);
         if (Files.exists(target)) {
             return target;
         }
+        Path staging = root.resolve(GenerationCatalog.STAGING_PREFIX + target.getFileName());
         try (StagedGeneration staged =
-                stageSnapshot(
-                        new GenerationId(epoch, Generation.NONE),
-                        claimDirectories,
-                        WritePause.stoppedAt(now))) {
-            staged.makeDurable();
-            layout.rename(staged.directory(), target);
+                        stageSnapshot(
+                                new GenerationId(epoch, Generation.NONE),
+                                volumes,
+                                WritePause.stoppedAt(now));
+                ManifestReader entries = ManifestReader.open(staged.manifestFile());
+                PageReader reader = pages.reader();
+                var restorer = new VolumeRestorer(reader)) {
+            DurableFileOps.deleteRecursively(staging);
+            restorer.export(entries, Files.createDirectories(staging.resolve("content")));
+            DurableFileOps.sync(Files.copy(staged.manifestFile(), staging.resolve("manifest")));
+            DurableFileOps.sync(staging);
+            Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
+            DurableFileOps.sync(root);
             return target;
         } catch (IOException e) {
             throw new ReplicationException(
                     "cannot preserve the unreplicated writes of " + group, e);
         }
-    }
-
-    private Path createStagingDirectory(GenerationId id) {
-        try {
-            return layout.createStagingDirectory(id.toString());
-        } catch (IOException e) {
-            throw new ReplicationException("cannot write generations of " + group, e);
-        }
-    }
-
-    void discard(Path staging) {
-        layout.discard(staging);
     }
 }

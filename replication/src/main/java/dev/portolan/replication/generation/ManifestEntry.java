@@ -1,61 +1,70 @@
 package dev.portolan.replication.generation;
 
-/** A directory, symbolic link or regular file in the {@link GenerationManifest} of a snapshot. */
-public sealed interface ManifestEntry {
-    /** The maximum length of a path, in characters. */
-    int MAX_PATH_LENGTH = 4096;
+import dev.portolan.replication.linux.FileType;
 
-    /** Returns the name of the claim whose volume contains this entry. */
-    String claim();
-
-    /**
-     * Returns the {@code /}-separated path relative to the volume's root. It never escapes the
-     * volume.
-     */
-    String path();
-
-    /**
-     * A directory, listed so that empty ones are restored too.
-     *
-     * @param permissions POSIX mode bits, such as {@code 0755}
-     */
-    record Directory(String claim, String path, int permissions) implements ManifestEntry {
-        public Directory {
-            validatePath(claim, path);
+/** One name in a snapshot, with its inode's metadata and content. */
+record ManifestEntry(EntryPath path, FileMetadata metadata, Content content) {
+    ManifestEntry {
+        FileType type = metadata.type();
+        boolean isRoot = path.depth() == 0;
+        boolean valid =
+                switch (content) {
+                    case Directory _ -> type == FileType.DIRECTORY;
+                    case Data _ -> type == (isRoot ? FileType.BLOCK_DEVICE : FileType.REGULAR);
+                    case Symlink(String target) ->
+                            !isRoot
+                                    && type == FileType.SYMLINK
+                                    && !target.isEmpty()
+                                    && target.indexOf(0) < 0;
+                    case HardLink(EntryPath first) ->
+                            !isRoot
+                                    && first.depth() > 0
+                                    && first.compareTo(path) < 0
+                                    && first.names().getFirst().equals(path.names().getFirst());
+                    case Node _ ->
+                            !isRoot
+                                    && type != FileType.DIRECTORY
+                                    && type != FileType.REGULAR
+                                    && type != FileType.SYMLINK;
+                };
+        if (!valid) {
+            throw new IllegalArgumentException(path + " is not a valid entry of type " + type);
         }
     }
+
+    /** The content of an entry. */
+    sealed interface Content {}
+
+    /** A directory, whose entries follow it in the manifest. */
+    record Directory() implements Content {}
+
+    /**
+     * The bytes of a regular file or, at a volume's root, of a raw block volume.
+     *
+     * @param sparse true if the file has holes; a restore then allocates no block of zeros
+     */
+    record Data(PageDigests pages, boolean sparse) implements Content {}
 
     /** A symbolic link, which is never followed. */
-    record Symlink(String claim, String path, String target) implements ManifestEntry {
-        public Symlink {
-            validatePath(claim, path);
-        }
+    record Symlink(String target) implements Content {}
+
+    /** A further name of an earlier entry in the same volume. */
+    record HardLink(EntryPath first) implements Content {}
+
+    /** A FIFO, a socket or a device node. */
+    record Node(long deviceNumber) implements Content {}
+
+    /** Returns the entry's pages, which are empty unless it is a file. */
+    PageDigests pages() {
+        return content instanceof Data data ? data.pages() : PageDigests.EMPTY;
     }
 
-    /** A file and the digest of each of its pages. */
-    record RegularFile(String claim, String path, int permissions, PageDigests pages)
-            implements ManifestEntry {
-        public RegularFile {
-            validatePath(claim, path);
-        }
-    }
-
-    /** Rejects path traversal, because manifests come from peers. */
-    private static void validatePath(String claim, String path) {
-        if (claim.isEmpty() || claim.contains("/") || claim.equals(".") || claim.equals("..")) {
-            throw new IllegalArgumentException("\"" + claim + "\" is not a valid claim name");
-        }
-        if (path.isEmpty() || path.length() > MAX_PATH_LENGTH || path.indexOf(0) >= 0) {
-            throw new IllegalArgumentException(
-                    "a path must have 1 to " + MAX_PATH_LENGTH + " characters and no NUL");
-        }
-        for (String component : path.split("/", -1)) {
-            if (component.isEmpty() || component.equals(".") || component.equals("..")) {
-                throw new IllegalArgumentException(
-                        "path \""
-                                + path
-                                + "\" must be relative, without empty, '.' or '..' components");
-            }
-        }
+    /** Returns true if the entries differ at most in how their zeros are stored. */
+    boolean isEquivalentTo(ManifestEntry other) {
+        return (content instanceof Data && other.content instanceof Data)
+                ? path.equals(other.path)
+                        && metadata.equals(other.metadata)
+                        && pages().equals(other.pages())
+                : equals(other);
     }
 }

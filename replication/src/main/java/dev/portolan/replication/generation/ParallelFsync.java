@@ -1,54 +1,68 @@
 package dev.portolan.replication.generation;
 
+import com.google.common.io.Closer;
+import com.google.common.util.concurrent.Uninterruptibles;
+
+import dev.portolan.replication.linux.Descriptor;
+
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
- * Runs up to {@link #MAX_IN_FLIGHT} fsync calls in the background, so that a journaling file system
- * can cover several with one journal commit. A single thread must submit and await.
+ * Syncs and closes descriptors in batches, several at a time, so that one journal commit and one
+ * cache flush cover many files. For one calling thread.
  */
-final class ParallelFsync {
-    static final int MAX_IN_FLIGHT = 8;
+final class ParallelFsync implements AutoCloseable {
+    private static final int BATCH_SIZE = 512;
+    private static final int THREADS = 8;
 
-    private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
-    private final AtomicReference<Optional<IOException>> failure =
-            new AtomicReference<>(Optional.empty());
+    private final List<Descriptor> batch = new ArrayList<>();
 
-    /** Starts an fsync of a file or directory. Blocks while the maximum number is in flight. */
-    void submit(Path path) {
-        permits.acquireUninterruptibly();
-        Thread.ofVirtual()
-                .name("sync")
-                .start(() -> {
-                    try {
-                        DurableFileOps.sync(path);
-                    } catch (IOException e) {
-                        failure.compareAndSet(Optional.empty(), Optional.of(e));
-                    } finally {
-                        permits.release();
-                    }
-                });
-    }
-
-    /**
-     * Waits until every submitted path is durable.
-     *
-     * @throws IOException if any fsync has ever failed, with the first failure as its cause
-     */
-    void await() throws IOException {
-        awaitIdle();
-        Optional<IOException> first = failure.get();
-        if (first.isPresent()) {
-            throw new IOException("fsync failed: " + first.get().getMessage(), first.get());
+    /** Takes ownership of a descriptor. Syncs the batch if that is then full. */
+    void add(Descriptor descriptor) throws IOException {
+        batch.add(descriptor);
+        if (batch.size() == BATCH_SIZE) {
+            flush();
         }
     }
 
-    /** Waits until no fsync is in flight, ignoring failures. */
-    void awaitIdle() {
-        permits.acquireUninterruptibly(MAX_IN_FLIGHT);
-        permits.release(MAX_IN_FLIGHT);
+    /** Returns when everything that was added is durable. */
+    void flush() throws IOException {
+        var next = new AtomicInteger();
+        var failure = new AtomicReference<IOException>();
+        Runnable worker =
+                () -> {
+                    for (int i = next.getAndIncrement();
+                            i < batch.size();
+                            i = next.getAndIncrement()) {
+                        try {
+                            batch.get(i).sync();
+                        } catch (IOException e) {
+                            failure.set(e);
+                        }
+                    }
+                };
+        Stream.generate(() -> Thread.ofPlatform().daemon().name("restore-sync").start(worker))
+                .limit(Math.min(THREADS, batch.size()))
+                .toList()
+                .forEach(Uninterruptibles::joinUninterruptibly);
+        close();
+        IOException failed = failure.get();
+        if (failed != null) {
+            throw failed;
+        }
+    }
+
+    /** Closes the descriptors of the batch without syncing them. */
+    @Override
+    public void close() throws IOException {
+        try (Closer closer = Closer.create()) {
+            batch.forEach(descriptor -> closer.register(descriptor::close));
+            batch.clear();
+        }
     }
 }

@@ -1,89 +1,136 @@
 package dev.portolan.replication.generation;
 
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.pages.PageStore;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * A snapshot generation under construction in a staging directory. Closing it without a commit
- * deletes it. Not thread-safe.
+ * A snapshot generation under construction: a manifest in a staging file, and pages that no
+ * committed generation refers to yet. Closing it without a commit discards it. Not thread-safe.
  */
 public final class StagedGeneration implements AutoCloseable {
-    private final GenerationStore store;
-    private final Path directory;
-    private final GenerationManifest manifest;
-    private final ParallelFsync syncer = new ParallelFsync();
-    private final Set<Path> syncedFiles = new HashSet<>();
-    private boolean committed;
+    private static final Logger LOG = LoggerFactory.getLogger(StagedGeneration.class);
 
-    StagedGeneration(GenerationStore store, Path directory, GenerationManifest manifest) {
-        this.store = store;
-        this.directory = directory;
-        this.manifest = manifest;
+    private final Path root;
+    private final GenerationCatalog catalog;
+    private final PageStore pages;
+    private final StoreMaintenance maintenance;
+    private final List<Path> files = new ArrayList<>();
+    private final Path manifestFile;
+    private final long lossCountAtStart;
+    private final long addedBytesAtStart;
+    private @Nullable GenerationManifest manifest;
+    private boolean incoming;
+    private boolean manifestSynced;
+    private boolean committed;
+    private boolean closed;
+
+    StagedGeneration(
+            Path root, GenerationCatalog catalog, PageStore pages, StoreMaintenance maintenance)
+            throws IOException {
+        this.root = root;
+        this.catalog = catalog;
+        this.pages = pages;
+        this.maintenance = maintenance;
+        manifestFile = createScratchFile();
+        maintenance.beginStaging();
+        lossCountAtStart = pages.lossCount();
+        addedBytesAtStart = pages.addedBytes();
     }
 
+    /** Returns the summary. For an incoming generation, call {@link #readManifest} first. */
     public GenerationManifest manifest() {
+        if (manifest == null) {
+            throw new IllegalStateException("the manifest is not complete yet");
+        }
         return manifest;
     }
 
-    Path directory() {
-        return directory;
+    /** Returns the file into which the receiver writes the manifest. */
+    public Path manifestFile() {
+        return manifestFile;
     }
 
-    /** Returns the staging path of a file, and creates its parent directories. */
-    public Path file(ManifestEntry.RegularFile entry) throws IOException {
-        Path file = GenerationLayout.contentPath(directory, entry);
-        Files.createDirectories(DurableFileOps.parent(file));
-        return file;
+    /** Validates a manifest that a peer has sent. Its pages then survive a broken transfer. */
+    public GenerationManifest readManifest() throws IOException {
+        manifest = ManifestReader.summarize(manifestFile);
+        incoming = true;
+        return manifest;
+    }
+
+    void setManifest(GenerationManifest written) {
+        manifest = written;
+    }
+
+    long lossCountAtStart() {
+        return lossCountAtStart;
+    }
+
+    /** Creates an empty file that {@link #close} deletes. */
+    Path createScratchFile() throws IOException {
+        files.add(Files.createTempFile(root, GenerationCatalog.STAGING_PREFIX, ""));
+        return files.getLast();
+    }
+
+    /** Does the slow part of {@link #commit} in advance, for a caller that commits under a lock. */
+    public void sync() {
+        try {
+            pages.sync();
+            if (!manifestSynced) {
+                DurableFileOps.sync(manifestFile);
+                manifestSynced = true;
+            }
+        } catch (IOException e) {
+            throw new ReplicationException(
+                    "cannot sync generation " + manifest().id() + " of " + manifest().group(), e);
+        }
     }
 
     /**
-     * Reuses a file of a committed generation by a hard link, which is safe because such files
-     * never change.
-     */
-    public void hardLink(ManifestEntry.RegularFile entry, Path existing) throws IOException {
-        Path file = file(entry);
-        Files.createLink(file, existing);
-        syncedFiles.add(file);
-    }
-
-    /** Starts a background fsync of the data written to a file so far. */
-    public void startSync(ManifestEntry.RegularFile entry) throws IOException {
-        syncer.submit(file(entry));
-    }
-
-    /** Starts the final fsync of a fully written file. */
-    public void finishFile(ManifestEntry.RegularFile entry) throws IOException {
-        startSync(entry);
-        syncedFiles.add(file(entry));
-    }
-
-    /**
-     * Syncs the generation, publishes it in the store, and prunes all but the newest {@link
-     * GenerationStore#RETAINED_GENERATIONS}. If the store has an identical generation, that one
-     * stays.
+     * Syncs the generation, publishes it in the store, and prunes the generations that the store no
+     * longer retains. It replaces a generation with the same id.
      */
     public void commit() {
-        store.commit(this);
-        committed = true;
-    }
-
-    void makeDurable() throws IOException {
-        Files.createDirectories(directory.resolve(GenerationLayout.CONTENT));
-        Path manifestFile = directory.resolve(GenerationLayout.MANIFEST);
-        DurableFileOps.replaceAtomically(manifestFile, manifest.toBytes());
-        syncedFiles.add(manifestFile);
-        syncer.await();
-        DurableFileOps.syncTree(directory, syncedFiles);
+        GenerationManifest finished = manifest();
+        try {
+            sync();
+            if (pages.lossCount() != lossCountAtStart) {
+                maintenance.checkComplete(manifestFile);
+            }
+            catalog.publish(manifestFile, finished);
+            committed = true;
+            maintenance.quarantineIncomplete();
+        } catch (IOException e) {
+            throw new ReplicationException(
+                    "cannot commit generation " + finished.id() + " of " + finished.group(), e);
+        }
     }
 
     @Override
     public void close() {
-        syncer.awaitIdle();
-        if (!committed) {
-            store.discard(directory);
+        if (closed) {
+            return;
+        }
+        closed = true;
+        maintenance.endStaging(
+                (incoming && !committed) ? Optional.of(manifestFile) : Optional.empty(),
+                !committed && pages.addedBytes() != addedBytesAtStart);
+        for (Path file : files) {
+            try {
+                Files.deleteIfExists(file);
+            } catch (IOException e) {
+                LOG.warn("event=staging-cleanup-failed file={} reason=\"{}\"", file, e.toString());
+            }
         }
     }
 }

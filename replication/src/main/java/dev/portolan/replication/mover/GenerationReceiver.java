@@ -6,19 +6,14 @@ import dev.portolan.replication.generation.GenerationManifest;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.Closeable;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -29,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The server side of the data mover: receives snapshot generations from other members' agents until
- * it is closed. Each connection has its own virtual thread. Only complete, verified generations are
- * stored; an aborted transfer leaves nothing behind.
+ * it is closed. Only complete, verified generations are stored. The pages of a broken transfer
+ * stay, so that the next one resumes.
  */
 public final class GenerationReceiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationReceiver.class);
@@ -42,7 +37,6 @@ public final class GenerationReceiver implements AutoCloseable {
     static final int MAX_HANDSHAKES = 64;
 
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(500);
-    private static final int MAX_RANGES_PER_FRAME = (1 << 20) / PageRange.ENCODED_BYTES;
 
     private final ServerSocket listener;
     private final ReceiverPolicy policy;
@@ -50,7 +44,6 @@ public final class GenerationReceiver implements AutoCloseable {
     private final Duration timeout;
     private final Semaphore slots = new Semaphore(MAX_TRANSFERS);
     private final BlockingQueue<Socket> handshakes = new ArrayBlockingQueue<>(MAX_HANDSHAKES);
-    private final Semaphore manifestBudgetBytes = new Semaphore(GenerationManifest.MAX_BYTES);
     private final Set<Socket> openSockets = ConcurrentHashMap.newKeySet();
     private final Thread acceptor;
 
@@ -83,7 +76,11 @@ public final class GenerationReceiver implements AutoCloseable {
                 while (!handshakes.offer(socket)) {
                     Optional.ofNullable(handshakes.poll()).ifPresent(GenerationReceiver::close);
                 }
-                Thread.ofVirtual().name("generation-reception").start(() -> serve(socket));
+                // Hashing on a virtual thread would starve the others, such as lease renewals.
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("generation-reception")
+                        .start(() -> serve(socket));
             } catch (IOException e) {
                 if (!listener.isClosed()) {
                     LOG.warn("event=accept-failed reason=\"{}\"", e.getMessage());
@@ -103,9 +100,11 @@ public final class GenerationReceiver implements AutoCloseable {
     }
 
     private void serve(Socket plain) {
+        boolean authenticated = false;
         try (plain) {
             plain.setSoTimeout((int) timeout.toMillis());
             PeerTls.Accepted connection = tls.accept(plain);
+            authenticated = true;
             handshakes.remove(plain);
             if (!slots.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IOException(MAX_TRANSFERS + " other transfers are in progress");
@@ -116,7 +115,8 @@ public final class GenerationReceiver implements AutoCloseable {
                 slots.release();
             }
         } catch (IOException | InterruptedException e) {
-            LOG.info("event=transfer-ended-early reason=\"{}\"", e.getMessage());
+            LOG.atLevel(authenticated ? Level.INFO : Level.DEBUG)
+                    .log("event=transfer-ended-early reason=\"{}\"", e.getMessage());
         } finally {
             handshakes.remove(plain);
             openSockets.remove(plain);
@@ -125,35 +125,36 @@ public final class GenerationReceiver implements AutoCloseable {
 
     private void serve(PeerTls.Accepted connection, Socket plain) throws IOException {
         Socket socket = connection.socket();
-        try (var timedOutput =
-                new WriteTimeoutOutputStream(socket.getOutputStream(), plain, timeout)) {
-            var in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
-            var out = new DataOutputStream(new BufferedOutputStream(timedOutput));
-            try (var manifestReader = new ManifestFrameReader(manifestBudgetBytes)) {
-                receive(connection.peer(), in, out, manifestReader);
+        try (var out = new WriteTimeoutOutputStream(socket.getOutputStream(), plain, timeout);
+                var channel =
+                        new FrameChannel(new BufferedInputStream(socket.getInputStream()), out)) {
+            try {
+                receive(connection.peer(), channel);
             } catch (TransferRefusedException e) {
                 LOG.info("event=generation-refused reason=\"{}\"", e.getMessage());
-                refuse(out, String.valueOf(e.getMessage()));
-            } catch (ReplicationException e) {
+                refuse(channel, e.type(), e, plain);
+            } catch (IOException | ReplicationException e) {
                 LOG.warn("event=generation-not-stored reason=\"{}\"", e.getMessage());
-                refuse(out, String.valueOf(e.getMessage()));
+                refuse(channel, FrameType.REFUSED, e, plain);
             }
         }
     }
 
-    private static void refuse(DataOutputStream out, String reason) throws IOException {
-        new MoverFrame(MoverFrame.Type.REFUSED, reason.getBytes(StandardCharsets.UTF_8)).write(out);
-        out.flush();
+    /** Sends the reason, then discards what the sender still writes: a close would reset it. */
+    private void refuse(FrameChannel channel, FrameType type, Exception reason, Socket plain)
+            throws IOException {
+        channel.send(type, String.valueOf(reason.getMessage()));
+        long start = System.nanoTime();
+        byte[] discarded = new byte[1 << 16];
+        while (plain.getInputStream().read(discarded) >= 0) {
+            if (System.nanoTime() - start > timeout.toNanos()) {
+                throw new IOException("the sender ignores the refusal");
+            }
+        }
     }
 
-    private void receive(
-            ClusterName peer,
-            DataInputStream in,
-            DataOutputStream out,
-            ManifestFrameReader manifestReader)
-            throws IOException {
-        TransferHello hello =
-                TransferHello.parse(MoverFrame.expect(in, MoverFrame.Type.HELLO).payload());
+    private void receive(ClusterName peer, FrameChannel channel) throws IOException {
+        TransferHello hello = TransferHello.parse(channel.expect(FrameType.HELLO).bytes());
         if (!hello.sender().equals(peer)) {
             throw new TransferRefusedException(
                     "the sender claims to be "
@@ -165,99 +166,16 @@ public final class GenerationReceiver implements AutoCloseable {
             case ReceiverPolicy.Refused(String reason) ->
                     throw new TransferRefusedException(reason);
             case ReceiverPolicy.Admitted admitted -> {
-                new MoverFrame(MoverFrame.Type.WELCOME, new byte[0]).write(out);
-                out.flush();
-                GenerationManifest manifest = parseManifest(manifestReader.read(in), hello);
-                try (GenerationAssembler assembler =
-                        new GenerationAssembler(admitted.store(), manifest)) {
-                    requestPages(out, assembler.reuseLocalPages(new KeepAliveSender(out, timeout)));
-                    readPages(in, assembler);
-                    Optional<String> rejection = admitted.committer().commit(assembler.staged());
-                    if (rejection.isPresent()) {
-                        throw new TransferRefusedException(rejection.get());
-                    }
-                }
+                GenerationManifest manifest =
+                        new IncomingTransfer(
+                                        channel, new KeepAlive(channel, timeout), hello, admitted)
+                                .run();
                 LOG.info(
                         "event=generation-stored group={} id={} from={} bytes={}",
                         hello.group(),
                         manifest.id(),
                         hello.sender(),
                         manifest.contentBytes());
-                new MoverFrame(
-                                MoverFrame.Type.STORED,
-                                manifest.digest().getBytes(StandardCharsets.US_ASCII))
-                        .write(out);
-                out.flush();
-            }
-        }
-    }
-
-    private static GenerationManifest parseManifest(byte[] bytes, TransferHello hello)
-            throws IOException {
-        GenerationManifest manifest = GenerationManifest.parse(bytes);
-        if (!manifest.id().equals(hello.generation())
-                || !manifest.group().equals(hello.group())
-                || !manifest.id().epoch().equals(hello.epoch())) {
-            throw new TransferRefusedException(
-                    "the sender announced "
-                            + hello.generation()
-                            + " of "
-                            + hello.group()
-                            + " but sent "
-                            + manifest.id()
-                            + " of "
-                            + manifest.group());
-        }
-        return manifest;
-    }
-
-    /**
-     * Sends empty NEED frames while local pages are compared, so that the sender does not time out.
-     */
-    private static final class KeepAliveSender implements GenerationAssembler.KeepAlive {
-        private final DataOutputStream out;
-        private final Duration interval;
-        private long lastSentNanos = System.nanoTime();
-
-        KeepAliveSender(DataOutputStream out, Duration timeout) {
-            this.out = out;
-            interval = timeout.dividedBy(4);
-        }
-
-        @Override
-        public void tick() throws IOException {
-            if (System.nanoTime() - lastSentNanos > interval.toNanos()) {
-                new MoverFrame(MoverFrame.Type.NEED, new byte[0]).write(out);
-                out.flush();
-                lastSentNanos = System.nanoTime();
-            }
-        }
-    }
-
-    private static void requestPages(DataOutputStream out, List<PageRange> ranges)
-            throws IOException {
-        for (int start = 0; start < ranges.size(); start += MAX_RANGES_PER_FRAME) {
-            List<PageRange> batch =
-                    ranges.subList(start, Math.min(ranges.size(), start + MAX_RANGES_PER_FRAME));
-            ByteBuffer payload = ByteBuffer.allocate(batch.size() * PageRange.ENCODED_BYTES);
-            batch.forEach(range -> range.write(payload));
-            new MoverFrame(MoverFrame.Type.NEED, payload.array()).write(out);
-        }
-        new MoverFrame(MoverFrame.Type.NEED_END, new byte[0]).write(out);
-        out.flush();
-    }
-
-    private static void readPages(DataInputStream in, GenerationAssembler assembler)
-            throws IOException {
-        while (true) {
-            MoverFrame frame = MoverFrame.read(in);
-            switch (frame.type()) {
-                case PAGES -> assembler.writeSegment(PageSegment.parse(frame));
-                case COMMIT -> {
-                    assembler.requireComplete();
-                    return;
-                }
-                default -> throw new IOException("got " + frame.type() + " instead of PAGES");
             }
         }
     }

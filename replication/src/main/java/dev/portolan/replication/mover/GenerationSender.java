@@ -3,43 +3,43 @@ package dev.portolan.replication.mover;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.generation.GenerationLimits;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
-import dev.portolan.replication.generation.ManifestEntry;
+import dev.portolan.replication.pages.PageReader;
 
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 
 /**
  * The client side of the data mover: sends one snapshot generation over one connection.
  *
- * <p>The receiver gets the manifest and requests the pages it lacks, so the sender keeps no state
- * about it. A retry sends the difference from the receiver's last complete generation. Memory use
- * is the manifest, one bit per page, and one segment.
+ * <p>The receiver gets the manifest and requests the pages that it lacks. It keeps what a broken
+ * transfer delivered, so a retry resumes, even with a newer generation. Thread-safe.
  */
 public final class GenerationSender {
-    private static final int MANIFEST_CHUNK_BYTES = 1 << 20;
-
     private final ClusterName self;
     private final PeerTls tls;
+    private volatile long bytesPerSecond;
 
     public GenerationSender(ClusterName self, PeerTls tls) {
         this.self = self;
         this.tls = tls;
     }
 
-    /** The amount of data that a transfer sent. */
+    /** Limits each transfer, including those in progress. Zero removes the limit. */
+    public void limitBandwidth(long newBytesPerSecond) {
+        bytesPerSecond = newBytesPerSecond;
+    }
+
+    /** The amount of data that a transfer moved, in both directions and before encryption. */
     public record TransferStats(int pages, long bytesOnWire) {}
 
     /**
@@ -61,16 +61,19 @@ public final class GenerationSender {
         try {
             Socket socket = tls.connect(plain, receiver);
             try (var out =
-                    new WriteTimeoutOutputStream(
-                            socket.getOutputStream(),
-                            plain,
-                            Duration.ofMillis(plain.getSoTimeout()))) {
-                return transfer(
-                        new DataInputStream(new BufferedInputStream(socket.getInputStream())),
-                        new DataOutputStream(new BufferedOutputStream(out, 1 << 16)),
-                        store,
-                        manifest,
-                        epoch);
+                            new WriteTimeoutOutputStream(
+                                    socket.getOutputStream(),
+                                    plain,
+                                    Duration.ofMillis(plain.getSoTimeout()));
+                    var channel =
+                            new FrameChannel(
+                                    new BufferedInputStream(socket.getInputStream()),
+                                    new ThrottledOutputStream(out, () -> bytesPerSecond))) {
+                var hello = new TransferHello(manifest.group(), epoch, self, manifest.id());
+                channel.send(FrameType.HELLO, ByteBuffer.wrap(hello.toBytes()));
+                int pages = new Transfer(plain, channel, store, manifest).run();
+                store.keepAsTransferBase(receiver, manifest);
+                return new TransferStats(pages, channel.transferredBytes());
             }
         } catch (IOException e) {
             throw new ReplicationException(
@@ -78,92 +81,81 @@ public final class GenerationSender {
         }
     }
 
-    private TransferStats transfer(
-            DataInputStream in,
-            DataOutputStream out,
+    /** The steps of one transfer after HELLO. */
+    private record Transfer(
+            Socket plain,
+            FrameChannel channel,
             GenerationStore store,
-            GenerationManifest manifest,
-            Epoch epoch)
-            throws IOException {
-        var hello = new TransferHello(manifest.group(), epoch, self, manifest.id());
-        new MoverFrame(MoverFrame.Type.HELLO, hello.toBytes()).write(out);
-        out.flush();
-        MoverFrame.expect(in, MoverFrame.Type.WELCOME);
-        sendManifest(out, manifest.toBytes());
-        Map<Integer, BitSet> requestedPages = readRequestedPages(in, manifest);
-        int pages = 0;
-        try (var segments = new PageSegmentWriter(out)) {
-            for (var request : requestedPages.entrySet()) {
-                var entry = (ManifestEntry.RegularFile) manifest.entries().get(request.getKey());
-                try (FileChannel file =
-                        FileChannel.open(
-                                store.file(manifest.id(), entry), StandardOpenOption.READ)) {
-                    segments.write(request.getKey(), entry, file, request.getValue());
+            GenerationManifest manifest) {
+        /** Returns the number of pages sent. */
+        int run() throws IOException {
+            Optional<GenerationStore.Pin> pin = store.pin(channel.expect(FrameType.WELCOME).text());
+            Optional<GenerationManifest> base = pin.map(GenerationStore.Pin::manifest);
+            try {
+                return sendFrom(base.map(store::manifestFile));
+            } catch (TransferRefusedException e) {
+                if (e.type() == FrameType.MISMATCH) {
+                    // If the damage is here, the store drops the page and reads it again.
+                    store.verify(manifest);
+                    base.ifPresent(store::verify);
                 }
-                pages += request.getValue().cardinality();
+                throw e;
+            } finally {
+                pin.ifPresent(GenerationStore.Pin::close);
             }
         }
-        new MoverFrame(MoverFrame.Type.COMMIT, new byte[0]).write(out);
-        out.flush();
-        String storedDigest = MoverFrame.expect(in, MoverFrame.Type.STORED).text();
-        if (!storedDigest.equals(manifest.digest())) {
-            throw new IOException(
-                    "the receiver stored digest "
-                            + storedDigest
-                            + "; expected "
-                            + manifest.digest());
-        }
-        return new TransferStats(pages, out.size());
-    }
 
-    private static void sendManifest(DataOutputStream out, byte[] manifest) throws IOException {
-        for (int offset = 0; offset < manifest.length; offset += MANIFEST_CHUNK_BYTES) {
-            int length = Math.min(MANIFEST_CHUNK_BYTES, manifest.length - offset);
-            new MoverFrame(
-                            MoverFrame.Type.MANIFEST,
-                            ByteBuffer.allocate(4 + length)
-                                    .putInt(manifest.length)
-                                    .put(manifest, offset, length)
-                                    .array())
-                    .write(out);
+        private int sendFrom(Optional<Path> base) throws IOException {
+            channel.send(
+                    FrameType.BASE,
+                    ByteBuffer.wrap(new byte[] {(byte) (base.isPresent() ? 1 : 0)}));
+            ManifestDelta.send(channel, store.manifestFile(manifest), base);
+            BitSet needed = receiveNeededPages();
+            sendPages(needed, base);
+            channel.send(FrameType.COMMIT);
+            String storedDigest = channel.expect(FrameType.STORED).text();
+            if (!storedDigest.equals(manifest.digest())) {
+                throw new IOException(
+                        "the receiver stored digest "
+                                + storedDigest
+                                + "; expected "
+                                + manifest.digest());
+            }
+            return needed.cardinality();
         }
-        out.flush();
-    }
 
-    private static Map<Integer, BitSet> readRequestedPages(
-            DataInputStream in, GenerationManifest manifest) throws IOException {
-        Map<Integer, BitSet> requestedPages = new TreeMap<>();
-        while (true) {
-            MoverFrame frame = MoverFrame.read(in);
-            switch (frame.type()) {
-                case NEED -> addRequestedPages(frame, manifest, requestedPages);
-                case NEED_END -> {
-                    return requestedPages;
+        private BitSet receiveNeededPages() throws IOException {
+            var bitmap = new ByteArrayOutputStream();
+            while (bitmap.size() <= Math.ceilDiv(GenerationLimits.MAX_PAGES, Byte.SIZE)) {
+                FrameChannel.Frame frame = channel.expect(FrameType.NEED, FrameType.NEED_END);
+                if (frame.type() == FrameType.NEED_END) {
+                    return BitSet.valueOf(bitmap.toByteArray());
                 }
-                case REFUSED -> throw new TransferRefusedException(frame.text());
-                default -> throw new IOException("got " + frame.type() + " instead of NEED");
+                bitmap.writeBytes(frame.bytes());
             }
+            throw new IOException("the receiver requested pages that are not in the manifest");
         }
-    }
 
-    private static void addRequestedPages(
-            MoverFrame frame, GenerationManifest manifest, Map<Integer, BitSet> requestedPages)
-            throws IOException {
-        ByteBuffer payload = frame.buffer();
-        while (payload.remaining() >= PageRange.ENCODED_BYTES) {
-            PageRange range = PageRange.read(payload);
-            if (range.entryIndex() < 0
-                    || range.entryIndex() >= manifest.entries().size()
-                    || !(manifest.entries().get(range.entryIndex())
-                            instanceof ManifestEntry.RegularFile content)
-                    || range.firstPage() < 0
-                    || range.count() < 1
-                    || (long) range.firstPage() + range.count() > content.pages().count()) {
-                throw new IOException("the receiver requested pages that are not in the manifest");
+        private void sendPages(BitSet needed, Optional<Path> base) throws IOException {
+            ByteBuffer frame = ByteBuffer.allocate(FrameChannel.MAX_PAYLOAD_BYTES);
+            try (var cursor = new PageCursor(store.manifestFile(manifest), base);
+                    PageReader pages = store.pages().reader()) {
+                var patch = new PagePatch(pages);
+                int number = needed.nextSetBit(0);
+                while (number >= 0) {
+                    patch.encode(cursor.advanceTo(number), frame);
+                    number = needed.nextSetBit(number + 1);
+                    if (number < 0 || frame.remaining() < PagePatch.MAX_BYTES) {
+                        channel.send(FrameType.PAGES, frame.flip());
+                        frame.clear();
+                        if (plain.getInputStream().available() > 0) {
+                            // The receiver speaks during the pages only to refuse them.
+                            throw new IOException(
+                                    "got " + channel.receive().type() + " while sending pages");
+                        }
+                    }
+                }
             }
-            requestedPages
-                    .computeIfAbsent(range.entryIndex(), entry -> new BitSet())
-                    .set(range.firstPage(), range.firstPage() + range.count());
         }
     }
 }

@@ -1,15 +1,14 @@
 package dev.portolan.replication.generation;
 
+import static dev.portolan.replication.generation.StoreFixture.GROUP;
+import static dev.portolan.replication.generation.StoreFixture.MIB;
+import static dev.portolan.replication.generation.StoreFixture.flipByte;
+import static dev.portolan.replication.generation.StoreFixture.names;
+import static dev.portolan.replication.generation.StoreFixture.packs;
+import static dev.portolan.replication.generation.StoreFixture.randomBytes;
+
 import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.Generation;
-import dev.portolan.model.volume.GroupName;
-
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordedEvent;
-import jdk.jfr.consumer.RecordingFile;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,121 +17,99 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
+import java.nio.file.attribute.FileTime;
 import java.util.Map;
-import java.util.stream.Stream;
 
-/**
- * Checks that stored volume snapshots (generations) are durable, and that a corrupt one is moved
- * aside without affecting the others. The directory {@code e5-g2} holds snapshot 2, taken under the
- * fencing token (epoch) 5.
- */
+/** Checks the retention of volume snapshots (generations), and the handling of damaged ones. */
 class GenerationStoreTest {
-    private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
-    private static final Epoch EPOCH = new Epoch(5);
-
     @TempDir Path directory;
-    private Path root;
-    private Path volume;
+    private StoreFixture fixture;
 
     @BeforeEach
-    void createVolume() throws IOException {
-        root = directory.resolve("agent/group");
-        volume = Files.createDirectories(directory.resolve("volume"));
-        Files.writeString(volume.resolve("db"), "content");
+    void createFixture() throws IOException {
+        fixture = new StoreFixture(directory);
     }
 
     @Test
-    void opensRemainingGenerationsWhenAManifestIsMissing() throws IOException {
-        GenerationStore store = open();
-        GenerationManifest first = takeSnapshot(store, 1);
-        takeSnapshot(store, 2);
-        Files.delete(root.resolve("e5-g2/manifest"));
-        assertThat(open().newest()).contains(first);
-        assertThat(directoryNames()).containsExactlyInAnyOrder("e5-g1", "damaged-e5-g2");
+    void opensRemainingGenerationsWhenAManifestIsDamaged() throws IOException {
+        GenerationManifest first = write(1);
+        write(2);
+        flipByte(fixture.root.resolve("e5-g2.manifest"), 50);
+        GenerationStore reopened = GenerationStore.open(GROUP, fixture.root);
+        assertThat(reopened.all()).containsExactly(first);
+        assertThat(names(fixture.root))
+                .containsExactly("damaged-e5-g2.manifest", "e5-g1.manifest", "packs");
+        reopened.quarantine(first);
+        assertThat(names(fixture.root)).containsExactly("damaged-e5-g1.manifest", "packs");
     }
 
     @Test
-    void retainsOnlyTheLastQuarantinedGeneration() throws IOException {
-        GenerationStore store = open();
-        takeSnapshot(store, 1);
-        takeSnapshot(store, 2);
-        Files.writeString(root.resolve("e5-g2/manifest"), "no manifest at all, but long enough");
-        GenerationStore reopened = open();
-        reopened.quarantine(reopened.newest().orElseThrow());
-        assertThat(reopened.newest()).isEmpty();
-        assertThat(directoryNames()).containsExactly("damaged-e5-g1");
-        assertThat(root.resolve("damaged-e5-g1/content/data/db")).hasContent("content");
+    void aFailedRestoreQuarantinesTheGenerationAndLeavesTheVolume() throws IOException {
+        GenerationManifest first = write(1);
+        write(2);
+        flipByte(packs(fixture.root).getLast(), 70_000);
+        Path precious = Files.writeString(fixture.restored.resolve("precious"), "still here");
+        assertThatThrownBy(() -> fixture.restoreFrom(fixture.store))
+                .hasMessageContaining("page 4 of data/db is missing or does not match its digest");
+        assertThat(precious).exists();
+        assertThat(fixture.store.all()).containsExactly(first);
+        fixture.restoreFrom(fixture.store);
+        assertThat(fixture.restored.resolve("db")).hasBinaryContent(randomBytes(MIB, 1));
     }
 
     @Test
-    void committingAnIdenticalGenerationKeepsTheExistingFiles() throws IOException {
-        GenerationStore store = open();
-        takeSnapshot(store, 1);
-        Path file = root.resolve("e5-g1/content/data/db");
-        Object inode = Files.readAttributes(file, "unix:ino").get("ino");
-        takeSnapshot(store, 1);
-        assertThat(Files.readAttributes(file, "unix:ino").get("ino")).isEqualTo(inode);
-        assertThat(directoryNames()).containsExactly("e5-g1");
+    void aSnapshotRepairsAPageThatRottedUnderAnUnchangedFile() throws IOException {
+        write(1);
+        Path pack = packs(fixture.root).getFirst();
+        FileTime time = Files.getLastModifiedTime(pack);
+        flipByte(pack, MIB - 1);
+        Files.setLastModifiedTime(pack, time);
+        fixture.snapshot();
+        fixture.restoreFrom(fixture.store);
+        assertThat(fixture.restored.resolve("db")).hasBinaryContent(randomBytes(MIB, 1));
     }
 
     @Test
-    void syncsEveryFileAndItsAncestorDirectories() throws IOException {
-        Files.createDirectories(volume.resolve("inner"));
-        Files.writeString(volume.resolve("inner/wal"), "more");
-        List<String> synced =
-                syncedPaths(() -> {
-                    takeSnapshot(open(), 1);
-                });
-        assertThat(synced)
-                .anySatisfy(path -> assertThat(path).endsWith("content/data/db"))
-                .anySatisfy(path -> assertThat(path).endsWith("content/data/inner/wal"))
-                .anySatisfy(path -> assertThat(path).endsWith("content/data/inner"))
-                .anySatisfy(path -> assertThat(path).endsWith("content/data"))
-                .contains(
-                        root.toString(),
-                        directory.resolve("agent").toString(),
-                        directory.toString());
-    }
-
-    private interface Action {
-        void run() throws IOException;
-    }
-
-    /** Runs an action and returns the paths that it synced, according to Java Flight Recorder. */
-    private List<String> syncedPaths(Action action) throws IOException {
-        try (var recording = new Recording()) {
-            recording.enable("jdk.FileForce").withThreshold(Duration.ZERO);
-            recording.start();
-            action.run();
-            recording.stop();
-            Path file = directory.resolve("recording.jfr");
-            recording.dump(file);
-            return RecordingFile.readAllEvents(file).stream()
-                    .map((RecordedEvent event) -> event.getString("path"))
-                    .toList();
+    void retainsTheConfiguredNumberAndFreesTheRest() throws IOException {
+        fixture.store.retain(3);
+        Files.write(fixture.volume.resolve("cold"), randomBytes(MIB / 8, 0));
+        for (int i = 1; i <= 70; i++) {
+            write(i);
         }
+        GenerationStore reopened = GenerationStore.open(GROUP, fixture.root);
+        assertThat(reopened.all())
+                .extracting(manifest -> manifest.id().toString())
+                .containsExactly("e5-g70", "e5-g69", "e5-g68");
+        reopened.all().forEach(reopened::verify);
+        assertThat(packs(fixture.root).stream().mapToLong(pack -> pack.toFile().length()).sum())
+                .isLessThan(12 * MIB);
     }
 
-    private GenerationStore open() {
-        return GenerationStore.open(GROUP, root);
+    @Test
+    void aPauseThatFailsAtItsEndDiscardsTheSnapshot() throws IOException {
+        Files.writeString(fixture.volume.resolve("db"), "content");
+        assertThatThrownBy(() ->
+                        fixture.snapshot(
+                                () -> {},
+                                () -> {
+                                    throw new IllegalStateException("thawed early");
+                                }))
+                .hasMessage("thawed early");
+        assertThat(names(fixture.root)).containsExactly("packs");
+        assertThat(packs(fixture.root)).isEmpty();
     }
 
-    private GenerationManifest takeSnapshot(GenerationStore store, long number) {
-        var id = new GenerationId(EPOCH, new Generation(number));
-        try (StagedGeneration staged =
-                store.stageSnapshot(
-                        id, Map.of("data", volume), WritePause.stoppedAt(Instant.EPOCH))) {
-            staged.commit();
-            return staged.manifest();
-        }
+    @Test
+    void volumesMatchAGenerationOnlyUntilTheyAreWritten() throws IOException {
+        GenerationManifest manifest = write(1);
+        assertThat(fixture.store.matchesVolumes(manifest, Map.of("data", fixture.volume))).isTrue();
+        flipByte(fixture.volume.resolve("db"), 5);
+        assertThat(fixture.store.matchesVolumes(manifest, Map.of("data", fixture.volume)))
+                .isFalse();
     }
 
-    private List<String> directoryNames() throws IOException {
-        try (Stream<Path> directories = Files.list(root)) {
-            return directories.map(path -> path.getFileName().toString()).toList();
-        }
+    private GenerationManifest write(int seed) throws IOException {
+        Files.write(fixture.volume.resolve("db"), randomBytes(MIB, seed));
+        return fixture.snapshot();
     }
 }

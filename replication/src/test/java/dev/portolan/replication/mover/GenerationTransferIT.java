@@ -1,28 +1,37 @@
 package dev.portolan.replication.mover;
 
+import static dev.portolan.replication.generation.StoreFixture.EPOCH;
+import static dev.portolan.replication.generation.StoreFixture.GROUP;
+import static dev.portolan.replication.generation.StoreFixture.MIB;
+import static dev.portolan.replication.generation.StoreFixture.flipByte;
+import static dev.portolan.replication.generation.StoreFixture.names;
+import static dev.portolan.replication.generation.StoreFixture.packs;
+import static dev.portolan.replication.generation.StoreFixture.randomBytes;
+import static dev.portolan.replication.generation.StoreFixture.shell;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
+import com.google.common.util.concurrent.Uninterruptibles;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.Generation;
-import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
-import dev.portolan.replication.generation.StagedGeneration;
-import dev.portolan.replication.generation.WritePause;
+import dev.portolan.replication.generation.RandomTree;
+import dev.portolan.replication.generation.StoreFixture;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,32 +42,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 /**
  * Tests the transfer of volume snapshots (generations) over real sockets. Only the 16 KiB pages
- * that the receiver lacks are sent, and a partial or corrupt transfer is never stored. The
- * directory {@code e5-g1} holds snapshot 1, taken under the fencing token (epoch) 5.
+ * that the receiver lacks are sent, and a partial or corrupt transfer is never stored.
  */
 @Timeout(60)
 class GenerationTransferIT {
-    private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
     private static final ClusterName SENDER = new ClusterName("fra");
-    private static final Epoch EPOCH = new Epoch(5);
     private static final ClusterName RECEIVER = new ClusterName("ams");
     private static final PeerAuthority AUTHORITY = PeerAuthority.create(Instant.now());
     private static final PeerTls TLS = AUTHORITY.issue(SENDER).tls();
-    private static final int MIB = 1 << 20;
 
     @TempDir Path root;
+    private StoreFixture fixture;
     private Path volume;
     private GenerationStore source;
     private GenerationStore replica;
@@ -67,8 +68,9 @@ class GenerationTransferIT {
 
     @BeforeEach
     void start() throws IOException {
-        volume = Files.createDirectories(root.resolve("volume"));
-        source = GenerationStore.open(GROUP, root.resolve("source"));
+        fixture = new StoreFixture(root);
+        volume = fixture.volume;
+        source = fixture.store;
         replica = GenerationStore.open(GROUP, root.resolve("copy"));
         listener = new ServerSocket(0, 256, InetAddress.getLoopbackAddress());
         receiver =
@@ -96,66 +98,91 @@ class GenerationTransferIT {
                 });
     }
 
-    @Test
-    void transfersFilesDirectoriesLinksAndModes() throws IOException {
-        Files.createDirectories(volume.resolve("empty/folder"));
-        Files.writeString(volume.resolve("wal"), "one\n");
-        Files.createFile(volume.resolve("zero"));
-        Files.createSymbolicLink(volume.resolve("current"), Path.of("wal"));
-        Files.setPosixFilePermissions(
-                volume.resolve("wal"),
-                java.nio.file.attribute.PosixFilePermissions.fromString("rw-r-----"));
-        Files.write(volume.resolve("big"), randomBytes(3 * MIB + 17, 1));
-        send(takeSnapshot(1));
-        Path restored = Files.createDirectories(root.resolve("restored"));
-        replica.restore(replica.newest().orElseThrow(), Map.of("data", restored));
-        assertThat(replica.matchesVolumes(source.newest().orElseThrow(), Map.of("data", restored)))
-                .isTrue();
-        assertThat(Files.readSymbolicLink(restored.resolve("current"))).isEqualTo(Path.of("wal"));
-        assertThat(restored.resolve("big")).hasSameBinaryContentAs(volume.resolve("big"));
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void aRandomTreeComesBackFromTheReplicaAfterEveryRoundOfChanges(long seed) throws IOException {
+        ExternalPrograms.require("setfacl");
+        ExternalPrograms.require("setfattr");
+        var tree = new RandomTree(seed);
+        for (int round = 0; round < 4; round++) {
+            shell(volume, tree.nextScript(40));
+            send(fixture.snapshot());
+            fixture.assertComesBackFrom(replica);
+        }
     }
 
     @Test
-    void sendsOnlyChangedPages() throws IOException {
+    void sendsLittleMoreThanTheChangedBytesEvenAfterALongGap() throws IOException {
         byte[] content = randomBytes(8 * MIB, 2);
         Files.write(volume.resolve("db"), content);
-        assertThat(send(takeSnapshot(1)).pages()).isEqualTo(512);
-        content[5 * MIB] ^= 1;
-        Files.write(volume.resolve("db"), content);
-        GenerationSender.TransferStats second = send(takeSnapshot(2));
-        assertThat(second.pages()).isEqualTo(1);
-        assertThat(replica.newest()).isEqualTo(source.newest());
+        assertThat(send(fixture.snapshot()).pages()).isEqualTo(512);
+        for (int i = 0; i < 20; i++) {
+            System.arraycopy(randomBytes(4096, 100 + i), 0, content, i * 101 * 4096, 4096);
+            Files.write(volume.resolve("db"), content);
+            fixture.snapshot();
+        }
+        GenerationSender.TransferStats second = send(fixture.snapshot());
+        assertThat(second.pages()).isEqualTo(20);
+        assertThat(second.bytesOnWire()).isBetween(20 * 4096L, 21 * 4096L);
+        Files.move(volume.resolve("db"), volume.resolve("renamed"));
+        assertThat(send(fixture.snapshot()).pages()).isZero();
+        fixture.assertComesBackFrom(replica);
     }
 
     @Test
-    void abortedTransferLeavesNothingAndRetrySucceeds() throws Exception {
+    void aBrokenTransferResumesWithANewerGenerationAfterARestart() throws IOException {
         Files.write(volume.resolve("db"), randomBytes(4 * MIB, 3));
-        GenerationManifest manifest = takeSnapshot(1);
-        try (Socket socket = connect(new FlakyOutput(Integer.MAX_VALUE, MIB))) {
+        GenerationManifest manifest = fixture.snapshot();
+        try (Socket socket = connect(new FlakyOutput(-1, 3 * MIB))) {
             assertThatThrownBy(() -> sender(TLS).send(socket, RECEIVER, source, manifest, EPOCH))
                     .isInstanceOf(ReplicationException.class);
         }
-        await().atMost(Duration.ofSeconds(10))
-                .until(() -> directoryNames(root.resolve("copy")).isEmpty());
+        await().until(() -> names(root.resolve("copy")).equals(List.of("packs")));
+        replica = GenerationStore.open(GROUP, root.resolve("copy"));
         assertThat(replica.newest()).isEmpty();
-        send(manifest);
-        assertThat(replica.newest()).contains(manifest);
+        flipByte(volume.resolve("db"), 0);
+        assertThat(send(fixture.snapshot()).bytesOnWire()).isLessThan(2 * MIB);
+        fixture.assertComesBackFrom(replica);
     }
 
     @Test
-    void reopeningTheStoreDeletesStagedData() throws IOException {
+    void obeysTheBandwidthLimit() throws IOException {
         Files.write(volume.resolve("db"), randomBytes(MIB, 4));
-        GenerationManifest manifest = takeSnapshot(1);
-        replica.stageIncoming(manifest); // Left open, to simulate a crash.
-        assertThat(directoryNames(root.resolve("copy"))).hasSize(1);
-        assertThat(GenerationStore.open(GROUP, root.resolve("copy")).newest()).isEmpty();
-        assertThat(directoryNames(root.resolve("copy"))).isEmpty();
+        GenerationManifest manifest = fixture.snapshot();
+        GenerationSender sender = sender(TLS);
+        sender.limitBandwidth(MIB);
+        long start = System.nanoTime();
+        try (Socket socket = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
+            socket.setSoTimeout(5_000);
+            sender.send(socket, RECEIVER, source, manifest, EPOCH);
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isGreaterThan(Duration.ofMillis(900));
+    }
+
+    @Test
+    void aFullDiskRefusesTheTransferAndKeepsTheLastGeneration() throws IOException {
+        StoreFixture.assumeMountPrivileges();
+        shell(root, "mount -t tmpfs -o size=20m tmpfs copy");
+        try {
+            replica = GenerationStore.open(GROUP, root.resolve("copy"));
+            Files.write(volume.resolve("db"), randomBytes(MIB, 5));
+            GenerationManifest last = fixture.snapshot();
+            send(last);
+            Files.write(volume.resolve("db"), randomBytes(24 * MIB, 6));
+            assertThatThrownBy(() -> send(fixture.snapshot()))
+                    .hasMessageContaining("is full: the generation needs 40 MiB");
+            assertThat(replica.newest()).contains(last);
+            replica.verify(last);
+        } finally {
+            shell(root, "umount --lazy copy");
+        }
     }
 
     @Test
     void detectsCorruptionOnTheWire() throws IOException {
         Files.write(volume.resolve("db"), randomBytes(2 * MIB, 5));
-        GenerationManifest manifest = takeSnapshot(1);
+        GenerationManifest manifest = fixture.snapshot();
         try (Socket socket = connect(new FlakyOutput(MIB, Integer.MAX_VALUE))) {
             assertThatThrownBy(() -> sender(TLS).send(socket, RECEIVER, source, manifest, EPOCH))
                     .isInstanceOf(ReplicationException.class);
@@ -164,25 +191,21 @@ class GenerationTransferIT {
     }
 
     @Test
-    void detectsCorruptionOnDiskBeforeRestoring() throws IOException {
-        Files.write(volume.resolve("db"), randomBytes(MIB, 6));
-        send(takeSnapshot(1));
-        Path file = root.resolve("copy/e5-g1/content/data/db");
-        byte[] content = Files.readAllBytes(file);
-        content[70_000] ^= 4;
-        Files.write(file, content);
-        Path target = Files.createDirectories(root.resolve("restored"));
-        Files.writeString(target.resolve("precious"), "still here");
-        assertThatThrownBy(() ->
-                        replica.restore(replica.newest().orElseThrow(), Map.of("data", target)))
-                .hasMessageContaining("page 4 of db does not match its digest");
-        assertThat(target.resolve("precious")).exists();
+    void aPageThatRottedOnTheSenderIsRefusedAndThenReadAgain() throws IOException {
+        Files.write(volume.resolve("db"), randomBytes(16 * MIB, 6));
+        GenerationManifest manifest = fixture.snapshot();
+        flipByte(packs(fixture.root).getFirst(), 70_000);
+        assertThatThrownBy(() -> send(manifest))
+                .hasMessageContaining("is damaged: page 4 of data/db");
+        assertThat(replica.newest()).isEmpty();
+        send(fixture.snapshot());
+        fixture.assertComesBackFrom(replica);
     }
 
     @Test
     void timesOutWhenReceiverStopsReading() throws IOException {
         Files.write(volume.resolve("db"), randomBytes(16 * MIB, 7));
-        GenerationManifest manifest = takeSnapshot(1);
+        GenerationManifest manifest = fixture.snapshot();
         try (Socket stalled = new StalledSocket(listener.getLocalPort())) {
             stalled.setSoTimeout(1_000);
             assertThatThrownBy(() -> sender(TLS).send(stalled, RECEIVER, source, manifest, EPOCH))
@@ -192,41 +215,54 @@ class GenerationTransferIT {
         }
     }
 
-    @Test
-    void resendsPagesMissingFromTheReceiversBaseGeneration() throws IOException {
-        byte[] content = randomBytes(2 * MIB, 8);
-        Files.write(volume.resolve("short"), content);
-        Files.write(volume.resolve("gone"), randomBytes(MIB, 9));
-        send(takeSnapshot(1));
-        Path baseDirectory = root.resolve("copy/e5-g1/content/data");
-        Files.write(baseDirectory.resolve("short"), Arrays.copyOf(content, MIB));
-        Files.delete(baseDirectory.resolve("gone"));
-        content[5] ^= 1;
-        Files.write(volume.resolve("short"), content);
-        GenerationManifest second = takeSnapshot(2);
-        assertThat(send(second).pages()).isEqualTo(1 + 64 + 64);
-        replica.verify(second);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo edit | dd of=$(ls packs/*) bs=1M seek=1 conv=notrunc",
+                "truncate -s 1M packs/*",
+                "rm packs/*",
+                "echo edit >> e5-g1.manifest",
+                "rm e5-g1.manifest"
+            })
+    void theNextTransferRepairsAReplicaThatWasEditedByHand(String edit) throws IOException {
+        Files.write(volume.resolve("db"), randomBytes(2 * MIB, 8));
+        send(fixture.snapshot());
+        shell(root.resolve("copy"), edit);
+        GenerationManifest second = fixture.snapshot();
+        send(second);
+        assertThat(replica.all()).containsExactly(second);
+        fixture.assertComesBackFrom(replica);
     }
 
     @Test
-    void triggersKeepAlivesWhileCopyingLocalPages() throws IOException {
-        byte[] content = randomBytes(8 * MIB, 10);
-        Files.write(volume.resolve("db"), content);
-        send(takeSnapshot(1));
-        content[0] ^= 1;
-        Files.write(volume.resolve("db"), content);
-        var keepAlives = new AtomicInteger();
-        try (GenerationAssembler assembler = new GenerationAssembler(replica, takeSnapshot(2))) {
-            assertThat(assembler.reuseLocalPages(keepAlives::incrementAndGet))
-                    .containsExactly(new PageRange(0, 0, 1));
+    void aSlowCommitDoesNotTimeOutTheSender() throws IOException {
+        var committing =
+                new ReceiverPolicy.Admitted(
+                        replica,
+                        staged -> {
+                            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(3));
+                            staged.commit();
+                            return Optional.empty();
+                        });
+        receiver.close();
+        listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        receiver =
+                GenerationReceiver.start(
+                        listener,
+                        _ -> committing,
+                        AUTHORITY.issue(RECEIVER).tls(),
+                        Duration.ofSeconds(2));
+        try (Socket socket = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
+            socket.setSoTimeout(2_000);
+            sender(TLS).send(socket, RECEIVER, source, fixture.snapshot(), EPOCH);
         }
-        assertThat(keepAlives.get()).isGreaterThan(8);
+        assertThat(replica.newest()).isEqualTo(source.newest());
     }
 
     @Test
     void rejectsStaleEpochAndWrongCertificates() throws IOException {
         Files.writeString(volume.resolve("db"), "x");
-        GenerationManifest manifest = takeSnapshot(1);
+        GenerationManifest manifest = fixture.snapshot();
         assertThatThrownBy(() -> send(manifest, TLS, new Epoch(4)))
                 .hasMessageContaining("epoch 4 is stale");
         PeerTls stranger = PeerAuthority.create(Instant.now()).issue(SENDER).tls();
@@ -240,7 +276,7 @@ class GenerationTransferIT {
 
     @Test
     void sendsNothingToAnotherMemberThanExpected() throws IOException {
-        GenerationManifest manifest = takeSnapshot(1);
+        GenerationManifest manifest = fixture.snapshot();
         try (Socket socket = connect(new FlakyOutput(-1, -1))) {
             assertThatThrownBy(() -> sender(TLS).send(socket, SENDER, source, manifest, EPOCH))
                     .hasMessageContaining("has the certificate of ams; expected fra");
@@ -253,29 +289,9 @@ class GenerationTransferIT {
             for (int i = 0; i < 2 * GenerationReceiver.MAX_HANDSHAKES; i++) {
                 strangers.register(new Socket(listener.getInetAddress(), listener.getLocalPort()));
             }
-            send(takeSnapshot(1));
+            send(fixture.snapshot());
         }
         assertThat(replica.newest()).isPresent();
-    }
-
-    @Test
-    void retainsTheNewestTwoGenerations() throws IOException {
-        for (int i = 1; i <= 4; i++) {
-            Files.writeString(volume.resolve("db"), "cut " + i);
-            send(takeSnapshot(i));
-        }
-        assertThat(directoryNames(root.resolve("copy")))
-                .containsExactlyInAnyOrder("e5-g3", "e5-g4");
-    }
-
-    private GenerationManifest takeSnapshot(long number) {
-        var id = new GenerationId(EPOCH, new Generation(number));
-        try (StagedGeneration staged =
-                source.stageSnapshot(
-                        id, Map.of("data", volume), WritePause.stoppedAt(Instant.EPOCH))) {
-            staged.commit();
-            return staged.manifest();
-        }
     }
 
     private GenerationSender.TransferStats send(GenerationManifest manifest) throws IOException {
@@ -293,18 +309,6 @@ class GenerationTransferIT {
 
     private static GenerationSender sender(PeerTls tls) {
         return new GenerationSender(SENDER, tls);
-    }
-
-    private static byte[] randomBytes(int size, long seed) {
-        byte[] content = new byte[size];
-        new Random(seed).nextBytes(content);
-        return content;
-    }
-
-    private static List<String> directoryNames(Path store) throws IOException {
-        try (Stream<Path> directories = Files.list(store)) {
-            return directories.map(directory -> directory.getFileName().toString()).toList();
-        }
     }
 
     private Socket connect(FlakyOutput faults) throws IOException {

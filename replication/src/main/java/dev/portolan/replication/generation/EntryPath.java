@@ -1,0 +1,96 @@
+package dev.portolan.replication.generation;
+
+import dev.portolan.replication.linux.Descriptor;
+import dev.portolan.replication.linux.OpenDirectory;
+
+import java.util.List;
+
+/**
+ * The place of an entry in a volume group: a claim's name, then the names below the volume's root.
+ * It cannot escape the volume. The order is depth first, with names in byte order.
+ */
+public final class EntryPath implements Comparable<EntryPath> {
+    /** NUL sorts before every byte of a name, so a directory's content directly follows it. */
+    private static final String SEPARATOR = "\0";
+
+    private final String joined;
+    private final String name;
+    private final int depth;
+
+    private EntryPath(String joined, String name, int depth) {
+        this.joined = joined;
+        this.name = name;
+        this.depth = depth;
+        if (!OpenDirectory.isName(name) || name.length() > 255) {
+            throw new IllegalArgumentException(
+                    "\"" + Descriptor.printable(name) + "\" is not a file name");
+        }
+        if (depth > GenerationLimits.MAX_DEPTH
+                || joined.length() > GenerationLimits.MAX_PATH_BYTES) {
+            throw new IllegalArgumentException(
+                    "the path "
+                            + Descriptor.printable(joined.substring(0, 200).replace(SEPARATOR, "/"))
+                            + "... has more than "
+                            + GenerationLimits.MAX_DEPTH
+                            + " levels or "
+                            + GenerationLimits.MAX_PATH_BYTES
+                            + " bytes");
+        }
+    }
+
+    static EntryPath root(String claim) {
+        return new EntryPath(claim, claim, 0);
+    }
+
+    /** Parses the output of {@link #encoded}. */
+    static EntryPath decode(String encoded) {
+        String[] names = encoded.split(SEPARATOR, -1);
+        EntryPath path = root(names[0]);
+        for (int i = 1; i < names.length; i++) {
+            path = path.child(names[i]);
+        }
+        return path;
+    }
+
+    EntryPath child(String childName) {
+        return new EntryPath(joined + SEPARATOR + childName, childName, depth + 1);
+    }
+
+    String encoded() {
+        return joined;
+    }
+
+    /** Returns the last name, which for a volume's root is the claim's. */
+    String name() {
+        return name;
+    }
+
+    List<String> names() {
+        return List.of(joined.split(SEPARATOR, -1));
+    }
+
+    /** Returns the number of names below the volume's root. */
+    int depth() {
+        return depth;
+    }
+
+    @Override
+    public int compareTo(EntryPath other) {
+        return joined.compareTo(other.joined);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof EntryPath path && joined.equals(path.joined);
+    }
+
+    @Override
+    public int hashCode() {
+        return joined.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return Descriptor.printable(joined.replace(SEPARATOR, "/"));
+    }
+}

@@ -1,0 +1,66 @@
+package dev.portolan.replication.generation;
+
+import com.google.common.io.Closer;
+
+import dev.portolan.replication.linux.OpenDirectory;
+import dev.portolan.replication.linux.OpenFile;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reflinks of the large files that changed, which are made during a snapshot's pause and read after
+ * it. They are unnamed files in the volume's own file system. Not thread-safe.
+ */
+final class FileClones implements AutoCloseable {
+    /** A smaller file is read about as fast as it is cloned. */
+    static final long MIN_FILE_BYTES = 1 << 20;
+
+    /** Each clone holds a descriptor. */
+    static final int MAX_CLONES = 1024;
+
+    private record Pending(
+            OpenFile file, ManifestEntry.Data placeholder, long entryEnd, PageDigests previous) {}
+
+    private final List<Pending> pending = new ArrayList<>();
+    private final Closer files = Closer.create();
+
+    /** Returns a clone that this object closes, or null if the file has to be read now. */
+    @Nullable OpenFile tryClone(OpenDirectory parent, OpenFile file) throws IOException {
+        OpenFile clone = pending.size() < MAX_CLONES ? parent.cloneAnonymously(file) : null;
+        if (clone != null) {
+            files.register(clone::close);
+        }
+        return clone;
+    }
+
+    /** Notes that the manifest entry that ends at {@code entryEnd} still needs its digests. */
+    void defer(
+            OpenFile clone, ManifestEntry.Data placeholder, long entryEnd, PageDigests previous) {
+        pending.add(new Pending(clone, placeholder, entryEnd, previous));
+    }
+
+    /** Reads the clones, and writes their digests into the manifest. */
+    void complete(FileDigester digester, ManifestWriter manifest) throws IOException {
+        for (Pending each : pending) {
+            long sizeBytes = each.placeholder().pages().sizeBytes();
+            try (OpenFile file = each.file()) {
+                PageDigests pages =
+                        digester.read(
+                                file, sizeBytes, each.placeholder().sparse(), each.previous());
+                if (pages.sizeBytes() != sizeBytes) {
+                    throw new IOException(file + " shrank while its writers were paused");
+                }
+                manifest.replaceDigests(each.entryEnd(), pages);
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        files.close();
+    }
+}

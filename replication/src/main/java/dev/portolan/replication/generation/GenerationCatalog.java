@@ -1,0 +1,183 @@
+package dev.portolan.replication.generation;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The complete generations of a {@link GenerationStore}. A generation exists exactly if its
+ * manifest file does, so one rename or deletion adds or removes it. Thread-safe.
+ */
+final class GenerationCatalog {
+    static final String STAGING_PREFIX = "staging-";
+
+    private static final Logger LOG = LoggerFactory.getLogger(GenerationCatalog.class);
+    private static final String MANIFEST_SUFFIX = ".manifest";
+    private static final String DAMAGED_PREFIX = "damaged-";
+
+    private final GroupName group;
+    private final Path root;
+
+    // All guarded by this.
+    private final TreeMap<GenerationId, GenerationManifest> complete = new TreeMap<>();
+    private final Map<GenerationId, Integer> pinCounts = new HashMap<>();
+    private final Map<ClusterName, GenerationId> transferBases = new HashMap<>();
+    private int retainedCount = GenerationStore.RETAINED_GENERATIONS;
+
+    GenerationCatalog(GroupName group, Path root) {
+        this.group = group;
+        this.root = root;
+    }
+
+    /** Loads the manifests, quarantines the invalid ones, and deletes unfinished work. */
+    synchronized void recover() throws IOException {
+        for (Path path : list()) {
+            String name = String.valueOf(path.getFileName());
+            if (name.startsWith(STAGING_PREFIX)) {
+                DurableFileOps.deleteRecursively(path);
+            } else if (name.endsWith(MANIFEST_SUFFIX)) {
+                Optional<GenerationId> id =
+                        GenerationId.parse(
+                                name.substring(0, name.length() - MANIFEST_SUFFIX.length()));
+                if (id.isPresent()) {
+                    load(id.get());
+                }
+            }
+        }
+        // A process that was killed may have left a rename that is not durable yet.
+        DurableFileOps.sync(root);
+    }
+
+    private void load(GenerationId id) throws IOException {
+        try {
+            GenerationManifest manifest = ManifestReader.summarize(file(id));
+            if (!manifest.id().equals(id) || !manifest.group().equals(group)) {
+                throw new DamagedGenerationException(
+                        "the manifest belongs to " + manifest.id() + " of " + manifest.group());
+            }
+            complete.put(id, manifest);
+        } catch (DamagedGenerationException e) {
+            moveAside(id, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private List<Path> list() throws IOException {
+        try (Stream<Path> paths = Files.list(root)) {
+            return paths.toList();
+        }
+    }
+
+    Path file(GenerationId id) {
+        return root.resolve(id + MANIFEST_SUFFIX);
+    }
+
+    /** Returns the generations, newest first. */
+    synchronized List<GenerationManifest> all() {
+        return List.copyOf(complete.descendingMap().values());
+    }
+
+    synchronized Optional<GenerationManifest> newestThat(Predicate<GenerationManifest> filter) {
+        return complete.descendingMap().values().stream().filter(filter).findFirst();
+    }
+
+    /** Protects the newest matching generation from pruning until {@link #unpin}. */
+    synchronized Optional<GenerationManifest> pin(Predicate<GenerationManifest> filter) {
+        Optional<GenerationManifest> found = newestThat(filter);
+        found.ifPresent(manifest -> pinCounts.merge(manifest.id(), 1, Integer::sum));
+        return found;
+    }
+
+    synchronized void unpin(GenerationId id) {
+        pinCounts.computeIfPresent(id, (_, count) -> count == 1 ? null : count - 1);
+    }
+
+    synchronized void keepAsTransferBase(ClusterName peer, GenerationId id) {
+        transferBases.put(peer, id);
+    }
+
+    synchronized void retain(int count) {
+        retainedCount = count;
+    }
+
+    /** Durably adds a generation whose manifest file and pages are synced, and prunes old ones. */
+    synchronized void publish(Path manifestFile, GenerationManifest manifest) throws IOException {
+        Files.move(manifestFile, file(manifest.id()), StandardCopyOption.ATOMIC_MOVE);
+        complete.remove(manifest.id());
+        DurableFileOps.sync(root);
+        complete.put(manifest.id(), manifest);
+        transferBases.values().removeIf(id -> id.epoch().compareTo(manifest.id().epoch()) < 0);
+        List<GenerationId> surplus =
+                complete.descendingKeySet().stream()
+                        .skip(retainedCount)
+                        .filter(id ->
+                                !pinCounts.containsKey(id) && !transferBases.containsValue(id))
+                        .toList();
+        try {
+            drop(surplus);
+        } catch (IOException e) {
+            // The commit has still succeeded. The next one prunes again.
+            LOG.warn("event=prune-failed group={} reason=\"{}\"", group, e.toString());
+        }
+    }
+
+    synchronized void dropDiverged(Epoch epoch, Generation floor) throws IOException {
+        List<GenerationId> diverged =
+                complete.keySet().stream()
+                        .filter(id ->
+                                id.epoch().compareTo(epoch) < 0 && id.number().compareTo(floor) > 0)
+                        .toList();
+        drop(diverged);
+        diverged.forEach(id ->
+                LOG.info("event=generation-dropped group={} id={} floor={}", group, id, floor));
+    }
+
+    private void drop(List<GenerationId> ids) throws IOException {
+        for (GenerationId id : ids) {
+            Files.deleteIfExists(file(id));
+        }
+        if (!ids.isEmpty()) {
+            DurableFileOps.sync(root);
+            ids.forEach(complete::remove);
+        }
+    }
+
+    /** Moves a generation's manifest aside for inspection, in place of any earlier damaged one. */
+    synchronized void quarantine(GenerationManifest manifest, String reason) throws IOException {
+        if (complete.remove(manifest.id(), manifest)) {
+            moveAside(manifest.id(), reason);
+        }
+    }
+
+    private void moveAside(GenerationId id, String reason) throws IOException {
+        LOG.error("event=generation-quarantined group={} id={} reason=\"{}\"", group, id, reason);
+        if (!Files.exists(file(id))) {
+            return;
+        }
+        for (Path path : list()) {
+            if (String.valueOf(path.getFileName()).startsWith(DAMAGED_PREFIX)) {
+                DurableFileOps.deleteRecursively(path);
+            }
+        }
+        Files.move(
+                file(id),
+                root.resolve(DAMAGED_PREFIX + id + MANIFEST_SUFFIX),
+                StandardCopyOption.ATOMIC_MOVE);
+        DurableFileOps.sync(root);
+    }
+}

@@ -1,0 +1,97 @@
+package dev.portolan.replication.generation;
+
+import dev.portolan.replication.pages.PageDigest;
+
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Writes a manifest file: the header, the entries in path order, and a checksum. Not thread-safe.
+ */
+final class ManifestWriter implements AutoCloseable {
+    private final FileChannel file;
+    private final DataOutputStream out;
+    private long writtenBytes;
+    private long entryCount;
+    private long pageCount;
+    private long contentBytes;
+
+    /** Opens an existing, empty file. */
+    ManifestWriter(Path path) throws IOException {
+        file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        out =
+                new DataOutputStream(
+                        new BufferedOutputStream(Channels.newOutputStream(file), 1 << 16));
+    }
+
+    void writeHeader(ManifestReader.Header header) throws IOException {
+        out.writeInt(ManifestReader.MAGIC);
+        out.writeByte(ManifestReader.VERSION);
+        out.writeUTF(header.group().toString());
+        out.writeLong(header.id().epoch().value());
+        out.writeLong(header.id().number().value());
+        out.writeLong(header.snapshotTime().toEpochMilli());
+        out.writeBoolean(header.applicationConsistent());
+        writtenBytes = out.size();
+    }
+
+    /** Checks that a further file of this size is within the limits, before it is read. */
+    void checkRoomFor(long sizeBytes) throws IOException {
+        GenerationLimits.checkSize(entryCount + 1, pageCount + PageDigests.pageCount(sizeBytes));
+    }
+
+    /** Appends an entry, and returns the file offset of its end. */
+    long write(ManifestEntry entry) throws IOException {
+        return write(ByteBuffer.wrap(ManifestEntryCodec.encode(entry)), entry.pages());
+    }
+
+    /** Appends the entry at which a reader stands. */
+    void copy(ManifestReader reader) throws IOException {
+        write(reader.encodedEntry(), reader.pages());
+    }
+
+    private long write(ByteBuffer encoded, PageDigests pages) throws IOException {
+        checkRoomFor(pages.sizeBytes());
+        entryCount++;
+        pageCount += pages.count();
+        contentBytes += pages.sizeBytes();
+        writtenBytes += encoded.limit();
+        ManifestReader.checkFileSize(writtenBytes + Integer.BYTES + PageDigest.BYTES);
+        out.write(encoded.array(), encoded.arrayOffset(), encoded.limit());
+        return writtenBytes;
+    }
+
+    /** Replaces the digests of the entry that ends at {@code end} with as many others. */
+    void replaceDigests(long end, PageDigests pages) throws IOException {
+        out.flush();
+        ByteBuffer digests = pages.digests().duplicate();
+        while (digests.hasRemaining()) {
+            file.write(digests, end - digests.remaining());
+        }
+    }
+
+    /** Ends the entries. The file can then be read, but has no checksum. */
+    void endEntries() throws IOException {
+        out.writeInt(0);
+        out.flush();
+    }
+
+    /** Appends the checksum after {@link #endEntries}, and returns the manifest's summary. */
+    GenerationManifest finish(ManifestReader.Header header) throws IOException {
+        byte[] checksum = ManifestReader.checksum(file, file.size());
+        out.write(checksum);
+        out.flush();
+        return header.summary(contentBytes, checksum);
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,279 @@
+package dev.portolan.replication.generation;
+
+import com.google.common.io.Closer;
+
+import dev.portolan.replication.generation.ManifestEntry.Data;
+import dev.portolan.replication.linux.Descriptor;
+import dev.portolan.replication.linux.FileStatus;
+import dev.portolan.replication.linux.FileType;
+import dev.portolan.replication.linux.Inode;
+import dev.portolan.replication.linux.OpenDirectory;
+import dev.portolan.replication.linux.OpenFile;
+import dev.portolan.replication.pages.PageDigest;
+import dev.portolan.replication.pages.PageReader;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Durably writes a generation's entries into a file system. All access is by descriptor, so no
+ * symbolic link is followed, whether it comes from the generation or was in the volume. Use an
+ * instance once.
+ */
+final class VolumeRestorer implements AutoCloseable {
+    private static final int BLOCK_BYTES = 4096;
+
+    /** A directory whose metadata is applied after its entries, which would change or obey it. */
+    private record Unfinished(OpenDirectory directory, FileMetadata metadata) {}
+
+    private final PageReader pages;
+    private final Deque<Unfinished> parents = new ArrayDeque<>();
+    private final ParallelFsync syncer = new ParallelFsync();
+    private boolean exporting;
+
+    VolumeRestorer(PageReader pages) {
+        this.pages = pages;
+    }
+
+    /** Checks that every volume of a generation has a place among the volumes, by claim name. */
+    static void checkTargets(ManifestReader manifest, Map<String, Path> volumes)
+            throws IOException {
+        while (manifest.next()) {
+            if (manifest.path().depth() == 0) {
+                checkTarget(manifest.entry(), volumes);
+            }
+        }
+    }
+
+    /** Replaces the content of the volumes that the generation has. */
+    void restore(ManifestReader manifest, Map<String, Path> volumes) throws IOException {
+        while (manifest.next()) {
+            ManifestEntry entry = manifest.entry();
+            finishDirectoriesBelow(entry.path().depth());
+            if (parents.isEmpty()) {
+                restoreRoot(entry, volumes);
+            } else {
+                create(parents.getLast().directory(), entry);
+            }
+        }
+        finishDirectoriesBelow(0);
+        syncer.flush();
+    }
+
+    /**
+     * Writes the volumes into an empty directory, each under its claim's name, for a person to
+     * read. The copy grants nothing on this host: it has no owners, attributes, setuid bits or
+     * nodes, and a raw volume becomes a file.
+     */
+    void export(ManifestReader manifest, Path target) throws IOException {
+        exporting = true;
+        try (Inode inode = Inode.ofTrusted(target);
+                OpenDirectory top = inode.openDirectory()) {
+            while (manifest.next()) {
+                finishDirectoriesBelow(manifest.path().depth());
+                create(parents.isEmpty() ? top : parents.getLast().directory(), manifest.entry());
+            }
+            finishDirectoriesBelow(0);
+            syncer.flush();
+            top.sync();
+        }
+    }
+
+    /** Returns the path of the volume for a root entry, after checking its type and size. */
+    private static Path checkTarget(ManifestEntry root, Map<String, Path> volumes)
+            throws IOException {
+        Path path = volumes.get(root.path().name());
+        if (path == null) {
+            throw new IOException("claim " + root.path() + " has no volume on this member");
+        }
+        try (Inode target = Inode.ofTrusted(path)) {
+            FileType type = target.status().type();
+            if (type != root.metadata().type()) {
+                throw new IOException(
+                        "claim "
+                                + root.path()
+                                + " is a "
+                                + type
+                                + " here; expected a "
+                                + root.metadata().type());
+            }
+            if (type == FileType.BLOCK_DEVICE) {
+                try (OpenFile device = target.openForReading()) {
+                    if (device.sizeBytes() < root.pages().sizeBytes()) {
+                        throw new IOException(
+                                "claim "
+                                        + root.path()
+                                        + " has "
+                                        + device.sizeBytes()
+                                        + " bytes here; expected at least "
+                                        + root.pages().sizeBytes());
+                    }
+                }
+            }
+        }
+        return path;
+    }
+
+    private void restoreRoot(ManifestEntry entry, Map<String, Path> volumes) throws IOException {
+        try (Inode root = Inode.ofTrusted(checkTarget(entry, volumes))) {
+            if (entry.content() instanceof Data data) {
+                try (OpenFile device = root.openForWriting()) {
+                    writePages(device, data.pages(), false);
+                    device.sync();
+                }
+                return;
+            }
+            root.setPermissions(0700);
+            // New files would inherit a default ACL that the volume had before.
+            for (String name : FileMetadata.portableAttributes(root).keySet()) {
+                root.removeExtendedAttribute(name);
+            }
+            try (OpenDirectory directory = root.openDirectory()) {
+                deleteContents(directory, 0);
+            }
+            parents.addLast(new Unfinished(root.openDirectory(), entry.metadata()));
+        }
+    }
+
+    private static void deleteContents(OpenDirectory directory, int depth) throws IOException {
+        if (depth > GenerationLimits.MAX_DEPTH) {
+            throw new IOException(
+                    "cannot empty the volume: it has more than "
+                            + GenerationLimits.MAX_DEPTH
+                            + " levels");
+        }
+        for (String name : directory.list(GenerationLimits.MAX_NAME_HEAP_BYTES)) {
+            try (Inode inode = directory.find(name)) {
+                if (inode == null || (depth == 0 && name.equals(VolumeScanner.LOST_AND_FOUND))) {
+                    continue;
+                }
+                FileStatus status = inode.status();
+                if (status.isMountPoint()) {
+                    throw new IOException(
+                            "cannot empty the volume: " + inode + " is a mount point");
+                }
+                if (status.type() == FileType.DIRECTORY) {
+                    inode.setPermissions(0700);
+                    try (OpenDirectory child = inode.openDirectory()) {
+                        deleteContents(child, depth + 1);
+                    }
+                }
+                directory.delete(name, status.type());
+            }
+        }
+    }
+
+    private void create(OpenDirectory parent, ManifestEntry entry) throws IOException {
+        String name = entry.path().name();
+        FileMetadata metadata = entry.metadata();
+        if (exporting && !isExported(entry)) {
+            return;
+        }
+        switch (entry.content()) {
+            case ManifestEntry.Directory _ ->
+                    parents.addLast(new Unfinished(parent.createDirectory(name), metadata));
+            case Data data -> createFile(parent.createFile(name), data, metadata);
+            case ManifestEntry.HardLink(EntryPath first) -> createHardLink(parent, name, first);
+            case ManifestEntry.Symlink(String target) -> {
+                try (Inode link = parent.createSymlink(name, target)) {
+                    apply(metadata, link);
+                }
+            }
+            case ManifestEntry.Node(long deviceNumber) -> {
+                try (Inode node = parent.createNode(name, metadata.type(), deviceNumber)) {
+                    apply(metadata, node);
+                }
+            }
+        }
+    }
+
+    private static boolean isExported(ManifestEntry entry) {
+        FileType type = entry.metadata().type();
+        return switch (entry.content()) {
+            case ManifestEntry.Directory _, Data _, ManifestEntry.Symlink _ -> true;
+            case ManifestEntry.HardLink _ -> type == FileType.REGULAR || type == FileType.SYMLINK;
+            case ManifestEntry.Node _ -> false;
+        };
+    }
+
+    private void createFile(OpenFile file, Data data, FileMetadata metadata) throws IOException {
+        boolean written = false;
+        try {
+            boolean sparse = data.sparse() || exporting;
+            writePages(file, data.pages(), sparse);
+            if (sparse) {
+                file.resize(data.pages().sizeBytes());
+            }
+            file.startWriteback();
+            apply(metadata, file);
+            written = true;
+        } finally {
+            if (!written) {
+                file.close();
+            }
+        }
+        syncer.add(file);
+    }
+
+    private void writePages(OpenFile file, PageDigests digests, boolean sparse) throws IOException {
+        for (int page = 0; page < digests.count(); page++) {
+            PageDigest digest = digests.digest(page);
+            if (sparse && digest.isZeros()) {
+                continue;
+            }
+            ByteBuffer bytes =
+                    pages.read(digest, digests.length(page))
+                            .orElseThrow(() ->
+                                    new DamagedGenerationException(
+                                            "a page of " + file + " is lost"));
+            int step = sparse ? BLOCK_BYTES : PageDigest.PAGE_BYTES;
+            for (int start = 0; start < bytes.limit(); start += step) {
+                ByteBuffer block = bytes.slice(start, Math.min(step, bytes.limit() - start));
+                if (!sparse || !PageDigest.hasOnlyZeros(block)) {
+                    file.write(block, PageDigests.offset(page) + start);
+                }
+            }
+        }
+    }
+
+    private void createHardLink(OpenDirectory parent, String name, EntryPath first)
+            throws IOException {
+        List<String> names = first.names();
+        try (Closer opened = Closer.create()) {
+            OpenDirectory directory = parents.getFirst().directory();
+            for (String step : names.subList(1, names.size() - 1)) {
+                directory = directory.openDirectory(step);
+                opened.register(directory::close);
+            }
+            parent.createHardLink(name, directory, first.name());
+        }
+    }
+
+    private void finishDirectoriesBelow(int depth) throws IOException {
+        while (parents.size() > depth) {
+            apply(parents.getLast().metadata(), parents.getLast().directory());
+            syncer.add(parents.removeLast().directory());
+        }
+    }
+
+    private void apply(FileMetadata metadata, Descriptor inode) throws IOException {
+        if (exporting) {
+            metadata.applyUnprivilegedTo(inode);
+        } else {
+            metadata.applyTo(inode);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (Closer closer = Closer.create()) {
+            closer.register(syncer::close);
+            parents.forEach(parent -> closer.register(parent.directory()::close));
+        }
+    }
+}

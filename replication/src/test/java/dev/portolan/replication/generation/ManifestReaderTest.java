@@ -1,0 +1,78 @@
+package dev.portolan.replication.generation;
+
+import static dev.portolan.replication.generation.StoreFixture.EPOCH;
+import static dev.portolan.replication.generation.StoreFixture.GROUP;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.model.volume.Generation;
+import dev.portolan.replication.linux.FileType;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+
+/** Checks that a manifest from a peer cannot name a place outside its volume. */
+class ManifestReaderTest {
+    private static final EntryPath ROOT = EntryPath.root("data");
+    private static final ManifestEntry LINK =
+            new ManifestEntry(
+                    ROOT.child("out"),
+                    FileMetadata.none(FileType.SYMLINK),
+                    new ManifestEntry.Symlink("../../bank"));
+
+    @TempDir Path directory;
+
+    @Test
+    void noEntryLeadsThroughASymbolicLink() throws IOException {
+        assertThat(summarize(folder(ROOT), LINK, folder(ROOT.child("outer"))).group())
+                .isEqualTo(GROUP);
+        assertThatThrownBy(() -> summarize(folder(ROOT), LINK, folder(LINK.path().child("a"))))
+                .hasMessageContaining("a is not below a directory");
+        assertThatThrownBy(() -> summarize(folder(ROOT), LINK, folder(LINK.path())))
+                .hasMessageContaining("data/out is listed twice");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ".", "..", "a/b", "a\0b"})
+    void aNameCannotBeAPath(String name) {
+        assertThatThrownBy(() -> ROOT.child(name)).hasMessageContaining("is not a file name");
+    }
+
+    @Test
+    void aHardLinkCannotReachAnotherClaim() {
+        var link = new ManifestEntry.HardLink(EntryPath.root("bank").child("key"));
+        assertThatThrownBy(() ->
+                        new ManifestEntry(
+                                ROOT.child("key"), FileMetadata.none(FileType.REGULAR), link))
+                .hasMessageContaining("not a valid entry");
+    }
+
+    private static ManifestEntry folder(EntryPath path) {
+        return new ManifestEntry(
+                path, FileMetadata.none(FileType.DIRECTORY), new ManifestEntry.Directory());
+    }
+
+    private GenerationManifest summarize(ManifestEntry... entries) throws IOException {
+        Path file = Files.createTempFile(directory, "manifest", "");
+        var header =
+                new ManifestReader.Header(
+                        GROUP, new GenerationId(EPOCH, new Generation(1)), Instant.EPOCH, true);
+        try (var writer = new ManifestWriter(file)) {
+            writer.writeHeader(header);
+            for (ManifestEntry entry : entries) {
+                writer.write(entry);
+            }
+            writer.endEntries();
+            writer.finish(header);
+        }
+        return ManifestReader.summarize(file);
+    }
+}
