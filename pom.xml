@@ -196,6 +196,12 @@
       </dependency>
       <dependency>
         <groupId>dev.portolan</groupId>
+        <artifactId>portolan-replication</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
         <artifactId>portolan-control-raft</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -4,6 +4,7 @@ import dev.portolan.chaos.api.ApiChaos;
 import dev.portolan.chaos.control.ControlChaos;
 import dev.portolan.chaos.control.ControlSoak;
 import dev.portolan.chaos.dns.DnsChaos;
+import dev.portolan.chaos.fencing.FencingChaos;
 import dev.portolan.chaos.tenants.TenantsChaos;
 
 import picocli.CommandLine;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
             ControlChaos.class,
             ControlSoak.class,
             DnsChaos.class,
+            FencingChaos.class,
             TenantsChaos.class
         })
 public final class ChaosCommand {

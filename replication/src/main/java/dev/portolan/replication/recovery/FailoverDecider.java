@@ -55,6 +55,7 @@ final class FailoverDecider {
     /** Fails over to an operation's target. The policy's delay and lag limit do not apply. */
     private static GroupDecision decideRequested(GroupState state, RequestedMove move) {
         return state.volumeGroupOn(move.target())
+                .filter(replica -> replica.status().epochSeen().equals(state.grant().epoch()))
                 .filter(_ -> state.hasUsableGeneration(move.target()))
                 .map(replica ->
                         failOver(

@@ -102,7 +102,7 @@ record FencingProof(GroupState state, List<Entry> live) {
         if (!entry.guarded()) {
             return Optional.of(
                     "its volume agent has not confirmed that it stops every pod when the lease"
-                        + " ends");
+                            + " ends");
         }
         List<ClusterName> silent =
                 entry.terms().witnesses().stream()

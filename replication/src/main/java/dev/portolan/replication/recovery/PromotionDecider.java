@@ -32,7 +32,8 @@ final class PromotionDecider {
      */
     static boolean mayPromote(FencingProof proof) {
         GroupState state = proof.state();
-        return proof.earlierTerms().isEmpty() && state.group().lease().isPresent()
+        return proof.earlierTerms().isEmpty()
+                && state.group().lease().isPresent()
                 && state.group().reachable().contains(state.grant().primary())
                 && (state.isFirstEpoch()
                         || state.primaryVolumeGroup()
@@ -120,7 +121,7 @@ final class PromotionDecider {
                                 state,
                                 terms.primary(),
                                 "neither its volume agent nor enough of its witnesses have"
-                                    + " confirmed epoch "
+                                        + " confirmed epoch "
                                         + epoch));
     }
 }

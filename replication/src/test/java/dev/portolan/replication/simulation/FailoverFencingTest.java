@@ -146,6 +146,16 @@ class FailoverFencingTest {
     }
 
     @Test
+    void passesOverAReplicaWhoseStatusIsFromAnEarlierEpoch() {
+        grant = new Grant(FencingFixture.GROUP, SECOND, A, new Generation(9), "failover: a");
+        reconcileAt(0, 1);
+        assertThat(grant.primary()).isEqualTo(A);
+        statusOfB = statusOfB.withFencing(SECOND, false, Optional.empty());
+        reconcileAt(2);
+        assertThat(grant.primary()).isEqualTo(B);
+    }
+
+    @Test
     void leaseSurvivesItsEncoding() {
         assertThat(VolumeLease.read(lease.toDocument())).isEqualTo(lease);
     }

@@ -54,7 +54,11 @@ final class FencingFixture {
                               "clusters": [{"cluster": "a", "replicas": 1}]}}
                             """));
 
-    private static final Map<ClusterName, Document> MEMBER_OBJECTS = new ConcurrentHashMap<>();
+    /** Decoding a member is slow, and probes happen at few distinct times. */
+    private static final Map<MemberState, MemberCluster> MEMBERS = new ConcurrentHashMap<>();
+
+    private record MemberState(
+            ClusterName name, boolean ready, boolean serving, long sinceMillis) {}
 
     private FencingFixture() {}
 
@@ -75,20 +79,20 @@ final class FencingFixture {
      */
     static MemberCluster member(
             ClusterName name, boolean ready, boolean serving, long sinceMillis) {
-        Instant since = START.plusMillis(sinceMillis);
+        return MEMBERS.computeIfAbsent(
+                new MemberState(name, ready, serving, sinceMillis), FencingFixture::decode);
+    }
+
+    private static MemberCluster decode(MemberState state) {
+        Instant since = START.plusMillis(state.sinceMillis());
         List<Condition> conditions =
                 List.of(
-                        Condition.of(MemberCluster.READY, ready, "Probed", "", since),
-                        Condition.of(MemberCluster.SERVING, serving, "Probed", "", since));
+                        Condition.of(MemberCluster.READY, state.ready(), "Probed", "", since),
+                        Condition.of(MemberCluster.SERVING, state.serving(), "Probed", "", since));
         return MemberCluster.read(
-                MEMBER_OBJECTS
-                        .computeIfAbsent(
-                                name,
-                                _ ->
-                                        MemberClusterFixture.aCluster(name.value())
-                                                .withMemberStorageClass(
-                                                        "std", true, Bytes.ofGibi(9))
-                                                .document())
+                MemberClusterFixture.aCluster(state.name().value())
+                        .withMemberStorageClass("std", true, Bytes.ofGibi(9))
+                        .document()
                         .edit(root ->
                                 root.withObject("/status")
                                         .set("conditions", Json.array(conditions))));

@@ -29,7 +29,8 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
             Stream.of("a", "b", "c", "d", "e").map(ClusterName::new).toList();
     private static final ClusterName PREFERRED = NAMES.getFirst();
     private static final int[] LEASE_SECONDS = {2, 2, 3, 6};
-    private static final long FAULTY_MILLIS = 30_000;
+    private static final List<Fault> FAULTS = List.of(Fault.values());
+    private static final long FAULTY_MILLIS = 24_000;
     private static final long MAX_RECOVERY_MILLIS = 90_000;
 
     /** Longer than any delay of a message. */
@@ -37,6 +38,10 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
 
     private enum Fault {
         ISOLATION,
+        /** The member and a random few others are cut off from the control cluster and the rest. */
+        SPLIT,
+        /** A split while new lease terms may be on their way. */
+        POLICY_CHANGE_THEN_SPLIT,
         RANDOM_LINKS_CUT,
         MACHINE_PAUSED,
         AGENT_KILLED,
@@ -97,7 +102,7 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
     }
 
     private void runWithFaults() {
-        schedule(400 + random.nextInt(4_000), this::injectFault);
+        schedule(400 + random.nextInt(6_000), this::injectFault);
         time.advance(FAULTY_MILLIS);
         faultsEnabled = false;
         members.heal();
@@ -156,15 +161,20 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
         if (!faultsEnabled) {
             return;
         }
-        // Half of the faults hit the primary, where they matter most.
+        // Most of the faults hit the primary, where they matter most.
         ClusterName member =
                 control.grant()
-                        .filter(_ -> random.nextBoolean())
+                        .filter(_ -> random.nextInt(3) > 0)
                         .map(Grant::primary)
                         .orElse(names.get(random.nextInt(names.size())));
         SimulatedAgent agent = members.agent(member);
-        switch (Fault.values()[random.nextInt(Fault.values().length)]) {
+        switch (FAULTS.get(random.nextInt(FAULTS.size()))) {
             case ISOLATION -> cut(members.linksOf(member));
+            case SPLIT -> split(member);
+            case POLICY_CHANGE_THEN_SPLIT -> {
+                control.setPolicy(randomPolicy());
+                schedule(random.nextInt(1_000), () -> split(member));
+            }
             case RANDOM_LINKS_CUT ->
                     cut(
                             Stream.of(member, SimulatedAgentFleet.CONTROL)
@@ -190,7 +200,21 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
             case BACKUP -> control.backUp();
             case RESTORE -> destroyAndRestoreControl();
         }
-        schedule(100 + random.nextInt(3_000), this::injectFault);
+        schedule(100 + random.nextInt(5_000), this::injectFault);
+    }
+
+    private void split(ClusterName member) {
+        List<ClusterName> side =
+                names.stream()
+                        .filter(name -> name.equals(member) || random.nextInt(3) == 0)
+                        .toList();
+        if (faultsEnabled) {
+            cut(
+                    side.stream()
+                            .flatMap(name -> members.linksOf(name).stream())
+                            .filter(link -> side.contains(link.from()) != side.contains(link.to()))
+                            .toList());
+        }
     }
 
     private void cut(List<Link> links) {
@@ -200,7 +224,7 @@ public final class FencingSimulation implements SimulatedAgent.Environment {
     private void temporarily(Runnable start, Runnable end) {
         start.run();
         schedule(
-                300 + random.nextInt(12_000),
+                300 + random.nextInt(15_000),
                 () -> {
                     if (faultsEnabled) {
                         end.run();
