@@ -71,7 +71,7 @@ public final class ProtectionStatusBuilder {
         conditions = rpoCondition(context, replicas, now).mergeInto(conditions);
         conditions = StorageClassCondition.update(conditions, context, decisions);
         conditions =
-                fencedCondition(decisions, primary.or(before::primary).isPresent(), now)
+                fencedCondition(view, decisions, primary.or(before::primary).isPresent(), now)
                         .mergeInto(conditions);
         return before.withPrimary(primary.or(before::primary), epoch)
                 .withPhase(worst.phase().name(), worst.reason())
@@ -132,7 +132,7 @@ public final class ProtectionStatusBuilder {
      * @param confirmed whether an agent has ever reported writing under a lease
      */
     private static Condition fencedCondition(
-            List<GroupDecision> decisions, boolean confirmed, Instant now) {
+            ApplicationView view, List<GroupDecision> decisions, boolean confirmed, Instant now) {
         String type = FENCED;
         for (GroupDecision decision : decisions) {
             if (decision.phase() == ProtectionPhase.FencingUnverified) {
@@ -145,6 +145,24 @@ public final class ProtectionStatusBuilder {
                     false,
                     "NotEnforced",
                     "no volume agent has confirmed that it enforces the lease",
+                    now);
+        }
+        Optional<String> unguarded =
+                view.groups().stream()
+                        .flatMap(group ->
+                                group
+                                        .grant()
+                                        .map(grant -> group.volumeGroups().get(grant.primary()))
+                                        .stream())
+                        .map(primary -> primary.status().host().unguarded())
+                        .filter(reason -> !reason.isEmpty())
+                        .findFirst();
+        if (unguarded.isPresent()) {
+            return Condition.of(
+                    type,
+                    false,
+                    "Unguarded",
+                    unguarded.get() + "; a failover would need an attestation",
                     now);
         }
         return decisions.stream().allMatch(GroupDecision::fenced)

@@ -8,8 +8,12 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReconcileTime;
@@ -23,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks that a ProtectedApplication's conditions claim no safety without evidence. Fenced, which
@@ -41,6 +46,39 @@ class ProtectionStatusBuilderTest {
     }
 
     @Test
+    void aPodThatTheFenceDoesNotCoverMakesFencedFalse() {
+        var name = new GroupName(new Namespace("shop"), "orders", "default");
+        ClusterName primary = CONFIRMED.primary().orElseThrow();
+        var reported =
+                new VolumeGroup(
+                        name.namespace(),
+                        "orders-default",
+                        VolumeGroup.Spec.of(
+                                name, VolumeGroup.Role.Primary, List.of(), CONFIRMED.epoch()),
+                        VolumeGroup.Status.EMPTY.withHost(
+                                VolumeGroup.Host.of(
+                                        "n1",
+                                        "",
+                                        false,
+                                        "pod debug lacks the gate",
+                                        CONFIRMED.epoch())));
+        var group =
+                new ApplicationView.GroupView(
+                        name,
+                        List.of(),
+                        Optional.of(
+                                new Grant(name, CONFIRMED.epoch(), primary, Generation.NONE, "")),
+                        Optional.empty(),
+                        Set.of(primary),
+                        Map.of(primary, reported));
+
+        assertThat(afterSeal(CONFIRMED, group).conditions())
+                .filteredOn(condition -> condition.type().equals("Fenced"))
+                .extracting(Condition::reason)
+                .containsExactly("Unguarded");
+    }
+
+    @Test
     void noConditionStaysTrueWithoutAPolicy() {
         var status =
                 ProtectionStatusBuilder.withoutPolicy(
@@ -54,7 +92,8 @@ class ProtectionStatusBuilderTest {
      * Returns the status once the controller has assigned the Lease to a member that is not
      * writable yet.
      */
-    private static ProtectedApplication.Status afterSeal(ProtectedApplication.Status before) {
+    private static ProtectedApplication.Status afterSeal(
+            ProtectedApplication.Status before, ApplicationView.GroupView... groups) {
         var policy =
                 Document.parse("{\"rpo\": \"5s\", \"replicas\": 1}")
                         .read(ReplicationPolicy.Spec.class);
@@ -65,7 +104,7 @@ class ProtectionStatusBuilderTest {
                         Optional.empty(),
                         List.of(),
                         Map.of(),
-                        List.of(),
+                        List.of(groups),
                         Optional.empty());
         var context =
                 new RecoveryContext(
