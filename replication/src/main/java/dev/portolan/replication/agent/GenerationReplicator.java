@@ -29,6 +29,9 @@ import java.util.TreeMap;
 final class GenerationReplicator {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationReplicator.class);
 
+    /** The pause after a failed transfer, in poll intervals. */
+    private static final int RETRY_POLLS = 4;
+
     private final GenerationStore store;
     private final AgentNetwork network;
     private final VolumeAgentOptions options;
@@ -43,6 +46,7 @@ final class GenerationReplicator {
         private GenerationId acknowledged =
                 new GenerationId(Epoch.NONE, dev.portolan.model.volume.Generation.NONE);
         private String failure = "";
+        private long endedAtNanos;
     }
 
     GenerationReplicator(
@@ -80,7 +84,11 @@ final class GenerationReplicator {
                             .filter(newest -> newest.epoch().equals(epoch))
                             .filter(newest -> newest.compareTo(progress.acknowledged) > 0)
                             .isPresent();
-            if (due && !progress.inFlight) {
+            boolean backingOff =
+                    !progress.failure.isEmpty()
+                            && System.nanoTime() - progress.endedAtNanos
+                                    < options.pollInterval().multipliedBy(RETRY_POLLS).toNanos();
+            if (due && !progress.inFlight && !backingOff) {
                 progress.inFlight = true;
                 Thread.ofPlatform()
                         .daemon()
@@ -111,13 +119,16 @@ final class GenerationReplicator {
                     stats.bytesOnWire());
         } catch (IOException | ReplicationException e) {
             failure = String.valueOf(e.getMessage());
-            LOG.info(
-                    "event=transfer-failed group={} to={} reason=\"{}\"",
-                    store.group(),
-                    target.member(),
-                    failure);
         } finally {
             synchronized (this) {
+                if (!failure.isEmpty() && !failure.equals(progress.failure)) {
+                    LOG.info(
+                            "event=transfer-failed group={} to={} reason=\"{}\"",
+                            store.group(),
+                            target.member(),
+                            failure);
+                }
+                progress.endedAtNanos = System.nanoTime();
                 progress.inFlight = false;
                 progress.failure = failure;
                 if (sent != null) {
