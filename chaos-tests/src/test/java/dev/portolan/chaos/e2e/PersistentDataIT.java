@@ -15,8 +15,8 @@ import java.util.List;
 
 /**
  * Tests that workloads start only where their volumes are, unless the policy opts out with {@code
- * volumeAffinity: None}. A ProtectedApplication requests volume replication, which real members do
- * not support yet, so its workload also stays with its data.
+ * volumeAffinity: None}. A ProtectedApplication requests volume replication, but these members have
+ * no volume agent, so its workload also stays with its data.
  */
 @EndToEnd
 class PersistentDataIT {

@@ -121,6 +121,18 @@ final class ProtectedPostgres implements AutoCloseable {
         awaitCommitAfter(Instant.now());
     }
 
+    /**
+     * Waits until a repaired member has removed its pod, which shows that its controllers work
+     * again, and checks that the pod stayed silent.
+     */
+    void awaitReturnOf(String member) {
+        eventually(() ->
+                assertThat(namespace.member(member).run("get", POD, "--ignore-not-found"))
+                        .isEmpty());
+        awaitProtected();
+        assertOneWriterAtATime();
+    }
+
     Instant awaitCommitAfter(Instant time) {
         eventually(() ->
                 assertThat(commits.firstAfter(primary(), time))

@@ -62,8 +62,7 @@ class VolumeFailoverIT {
         } finally {
             fault.repair(federation, lost);
         }
-        postgres.awaitProtected();
-        postgres.assertOneWriterAtATime();
+        postgres.awaitReturnOf(lost);
     }
 
     @Order(2)
@@ -135,6 +134,7 @@ class VolumeFailoverIT {
             MemberFault.POWER_CUT.repair(federation, lost);
             former.run("delete", "pod/unfenced");
         }
+        postgres.awaitReturnOf(lost);
     }
 
     @Order(5)

@@ -48,8 +48,7 @@ class VolumeRandomFaultsIT {
                 } finally {
                     fault.repair(federation, lost);
                 }
-                postgres.awaitProtected();
-                postgres.assertOneWriterAtATime();
+                postgres.awaitReturnOf(lost);
                 results.append(
                         List.of(
                                 seed,

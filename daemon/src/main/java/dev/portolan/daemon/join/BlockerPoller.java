@@ -1,9 +1,12 @@
 package dev.portolan.daemon.join;
 
+import dev.portolan.daemon.client.ConditionPoller;
+
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -12,7 +15,7 @@ import java.util.function.Supplier;
  * says why a step is not finished; each distinct one is reported once.
  */
 final class BlockerPoller {
-    private static final Duration INTERVAL = Duration.ofMillis(400);
+    private static final ConditionPoller POLLER = new ConditionPoller(Duration.ofMillis(400));
 
     private BlockerPoller() {}
 
@@ -22,16 +25,18 @@ final class BlockerPoller {
     static Optional<String> awaitCleared(
             Supplier<Optional<String>> blocker, Duration timeout, Consumer<String> progress)
             throws InterruptedException {
-        long startNanos = System.nanoTime();
         Set<String> reported = new HashSet<>();
-        Optional<String> current = blocker.get();
-        while (current.isPresent() && System.nanoTime() - startNanos < timeout.toNanos()) {
-            if (reported.add(current.get())) {
-                progress.accept("waiting: " + current.get());
-            }
-            Thread.sleep(INTERVAL);
-            current = blocker.get();
-        }
-        return current;
+        var last = new AtomicReference<>("");
+        boolean cleared =
+                POLLER.until(
+                        timeout,
+                        () -> {
+                            Optional<String> current = blocker.get();
+                            current.ifPresent(last::set);
+                            current.filter(reported::add)
+                                    .ifPresent(text -> progress.accept("waiting: " + text));
+                            return current.isEmpty();
+                        });
+        return cleared ? Optional.empty() : Optional.ofNullable(last.get());
     }
 }

@@ -18,16 +18,16 @@ import java.util.UUID;
  * admitted.
  */
 record HolderPod(String node, String image) {
+    private static final String NAME_PREFIX = "portolan-holder-";
     private static final String LABEL = "portolan.dev/volume-holder";
 
     static boolean is(Document pod) {
-        return pod.labels().containsKey(LABEL);
+        return pod.name().startsWith(NAME_PREFIX) && pod.labels().containsKey(LABEL);
     }
 
     ResourceKey key(GroupClaims group) {
         UUID digest = UUID.nameUUIDFromBytes((node + "/" + group.name()).getBytes(UTF_8));
-        return new ResourceKey(
-                ResourceType.PODS, group.name().namespace(), "portolan-holder-" + digest);
+        return new ResourceKey(ResourceType.PODS, group.name().namespace(), NAME_PREFIX + digest);
     }
 
     Document manifest(GroupClaims group) {
