@@ -1,4 +1,5 @@
-# Protects the database of postgres.yaml. The times are short, for the lab.
+# Protects the database of postgres.yaml. These settings are for the lab: 8 s of isolation kill the database, and a failover,
+# which loses the latest writes, starts at once. The defaults are rpo 5m, leaseTtl 30s and no automatic failover.
 apiVersion: portolan.dev/v1alpha1
 kind: ReplicationPolicy
 metadata: {name: ten-seconds}

@@ -1,4 +1,6 @@
-# An ordinary PostgreSQL StatefulSet. scripts/postgres-image builds its image for the lab; postgres-protection.yaml protects it.
+# An ordinary PostgreSQL StatefulSet, which postgres-protection.yaml protects. Its image is for the lab; load it into each member with:
+#   scripts/lab load MEMBER "$(scripts/postgres-image)"
+# With another image, make sure that the data directory lies inside the claim.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: postgres}

@@ -37,7 +37,7 @@ spec:
                   type: object
                   description: The settings that stop a former primary from writing.
                   properties:
-                    leaseTtl: {$ref: dev.portolan.Duration, default: 30s, description: The time for which a primary may write without a lease renewal from the control cluster.}
+                    leaseTtl: {$ref: dev.portolan.Duration, default: 30s, description: The time for which a primary may write without a renewal of its lease.}
                 autoFailover:
                   type: object
                   description: The settings for automatic failover.
