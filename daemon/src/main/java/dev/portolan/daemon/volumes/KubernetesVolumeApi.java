@@ -51,43 +51,28 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
      */
     public KubernetesVolumeApi(MemberConnection connection, Optional<String> node) {
         api = connection.api();
-        groups =
-                new ObjectCache(connection, GROUPS, Map.of(), KubernetesVolumeApi::readableOrEmpty);
+        groups = new ObjectCache(connection, GROUPS, Map.of(), KubernetesVolumeApi::ifReadable);
         pods =
                 node.map(name ->
                         new ObjectCache(
                                 connection,
                                 PODS,
                                 Map.of("spec.nodeName", name),
-                                KubernetesVolumeApi::reducePod));
+                                NodeApi::reducePod));
     }
 
-    private static Document readableOrEmpty(Document group) {
+    private static Optional<Document> ifReadable(Document group) {
         try {
             var _ = group.decodeCached(VolumeGroup.class, VolumeGroup::read);
-            return group;
+            return Optional.of(group);
         } catch (DocumentException e) {
             LOG.warn(
                     "event=volume-group-unreadable object={}/{} reason=\"{}\"",
                     group.namespace(),
                     group.name(),
                     e.getMessage());
-            return Document.empty();
+            return Optional.empty();
         }
-    }
-
-    /** Keeps what the fence reads, so that large pods cannot fill the cache. */
-    private static Document reducePod(Document pod) {
-        return pod.edit(root -> {
-            root.withObject("/metadata")
-                    .retain("name", "namespace", "uid", "labels", "deletionTimestamp");
-            root.withObject("/spec").retain("volumes", "initContainers");
-            root.withObject("/status").retain("phase", "initContainerStatuses");
-            root.at("/spec/volumes")
-                    .forEach(volume -> ((ObjectNode) volume).retain("persistentVolumeClaim"));
-            root.at("/spec/initContainers")
-                    .forEach(container -> ((ObjectNode) container).retain("name"));
-        });
     }
 
     @Override
@@ -97,7 +82,6 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
                 .orElseThrow(
                         () -> new ReplicationException("the VolumeGroups have not been listed yet"))
                 .stream()
-                .filter(group -> group.has("spec"))
                 .map(group -> group.decodeCached(VolumeGroup.class, VolumeGroup::read))
                 .toList();
     }
@@ -154,8 +138,12 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
     @Override
     public Optional<Instant> nodeDownSince(String node) {
         Optional<Document> found = get(ResourceKey.of(ResourceType.NODES, node));
-        if (found.isEmpty()) {
-            return Optional.of(NODE_DELETED);
+        if (found.isEmpty()
+                || found.get()
+                        .at("spec", "taints")
+                        .findValuesAsText("key")
+                        .contains("node.kubernetes.io/out-of-service")) {
+            return Optional.of(NODE_GONE);
         }
         for (JsonNode condition : found.get().items("status", "conditions")) {
             if (condition.path("type").asText().equals("Ready")

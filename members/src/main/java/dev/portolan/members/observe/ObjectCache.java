@@ -9,7 +9,7 @@ import dev.portolan.model.resource.Namespace;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /**
  * An informer cache of one resource type, for an agent inside a member. It has the memory budget of
@@ -22,22 +22,18 @@ public final class ObjectCache implements AutoCloseable {
      * Starts to list and watch in the background.
      *
      * @param fields a field selector
-     * @param reducer returns the part of an object to keep
+     * @param reducer returns the part of an object to keep, or empty to ignore the object
      */
     public ObjectCache(
             MemberConnection connection,
             ApiCatalog.Resource resource,
             Map<String, String> fields,
-            UnaryOperator<Document> reducer) {
+            Function<Document, Optional<Document>> reducer) {
         watch =
                 new ResourceWatch(
                         connection,
                         resource,
-                        new ResourceWatch.Scope(
-                                Namespace.NONE,
-                                Map.of(),
-                                fields,
-                                object -> Optional.of(reducer.apply(object))),
+                        new ResourceWatch.Scope(Namespace.NONE, Map.of(), fields, reducer),
                         new InformerCacheBudget(
                                 MemberClientFactory.MEMORY_PER_MEMBER_BYTES, new FleetCacheUsage()),
                         () -> {});

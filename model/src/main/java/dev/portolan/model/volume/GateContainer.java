@@ -53,6 +53,14 @@ public final class GateContainer {
             var containers = root.withObject("/spec/template/spec").withArray("/initContainers");
             containers.removeIf(container -> container.path("name").asText().equals(NAME));
             containers.insert(0, gate);
+            if (workload.kind().equals("Deployment")
+                    && !workload.text("spec", "strategy", "type").equals("Recreate")) {
+                // A surge pod on another node would wait at its gate for the old pod, which waits
+                // for it.
+                root.withObject("/spec/strategy/rollingUpdate")
+                        .put("maxSurge", 0)
+                        .put("maxUnavailable", 1);
+            }
         });
     }
 

@@ -37,6 +37,14 @@ class GateContainerTest {
                 .hasToString("{\"limits\":{\"cpu\":\"2\",\"memory\":\"1Gi\"}}");
     }
 
+    @Test
+    void aDeploymentStopsItsOldPodFirst() {
+        assertThat(
+                        GateContainer.addTo(Document.parse("{\"kind\": \"Deployment\"}"), "gate")
+                                .at("spec", "strategy"))
+                .hasToString("{\"rollingUpdate\":{\"maxSurge\":0,\"maxUnavailable\":1}}");
+    }
+
     private static List<JsonNode> gated(String podSpec) {
         Document workload =
                 Document.parse("{\"spec\": {\"template\": {\"spec\": " + podSpec + "}}}");

@@ -10,7 +10,12 @@ import java.util.function.Supplier;
 final class CooperativePods implements PodFence {
     @Override
     public Pods inspect(GroupClaims group) {
-        return new Pods(/* present= */ true, /* idle= */ true, /* waiting= */ false, "");
+        return new Pods(
+                /* present= */ true,
+                /* idle= */ true,
+                /* waiting= */ false,
+                /* running= */ false,
+                "");
     }
 
     @Override

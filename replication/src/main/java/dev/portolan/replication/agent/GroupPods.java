@@ -135,11 +135,16 @@ final class GroupPods {
     /** Returns this node's part of the status. */
     VolumeGroup.Host report(EpochLedger ledger, boolean writable) {
         boolean awaitingPod = !writable && awaitedIn.equals(Optional.of(ledger.epochSeen()));
+        PodFence.Pods pods = fence.inspect(claims());
+        boolean runsWithoutRole =
+                !ledger.isWriter() && pods.running() && pods.unguarded().isEmpty();
         return VolumeGroup.Host.of(
                 ports.node().name(),
                 ports.node().address(),
                 awaitingPod,
-                fence.inspect(claims()).unguarded(),
+                runsWithoutRole
+                        ? "a pod that uses the claims runs without a lease"
+                        : pods.unguarded(),
                 ledger.writer());
     }
 

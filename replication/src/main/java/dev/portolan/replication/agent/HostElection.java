@@ -39,7 +39,7 @@ final class HostElection {
         if (host.node().isEmpty()) {
             return Optional.of(moved(status, self, Generation.NONE));
         }
-        if (hostDownSince.filter(since -> mayTakeOver(host, hasPods, since, now)).isPresent()) {
+        if (hostDownSince.filter(since -> mayTakeOver(host, since, now)).isPresent()) {
             return Optional.of(
                     moved(status, self, highestPossibleGeneration(status, now))
                             .withGeneration(Epoch.NONE, Generation.NONE, Optional.empty(), false));
@@ -54,13 +54,14 @@ final class HostElection {
     }
 
     /**
-     * A writer's node may still run its pods, so it is replaced only when Kubernetes has given them
-     * or the node up. Any other host gets time to return, because it may hold the only replica.
+     * A writer's node may still run its pods and renew the lease, so it is replaced only when an
+     * administrator has given it up. Any other host gets time to return, because it may hold the
+     * only replica.
      */
-    private static boolean mayTakeOver(Host host, boolean hasPods, Instant downSince, Instant now) {
+    private static boolean mayTakeOver(Host host, Instant downSince, Instant now) {
         return host.writer().equals(Epoch.NONE)
                 ? downSince.plus(ABANDON_AFTER).isBefore(now)
-                : hasPods || downSince.equals(MemberVolumeApi.NODE_DELETED);
+                : downSince.equals(MemberVolumeApi.NODE_GONE);
     }
 
     /**

@@ -15,8 +15,10 @@ import java.util.function.Function;
  * Thread-safe.
  */
 public interface MemberVolumeApi {
-    /** The result of {@link #nodeDownSince} for a node that does not exist. */
-    Instant NODE_DELETED = Instant.EPOCH;
+    /**
+     * The result of {@link #nodeDownSince} for a node that is deleted or tainted as out of service.
+     */
+    Instant NODE_GONE = Instant.EPOCH;
 
     /** Lists the VolumeGroup objects in all namespaces from a cache, skipping invalid ones. */
     List<VolumeGroup> listGroups();
@@ -34,7 +36,7 @@ public interface MemberVolumeApi {
             GroupName group, Function<VolumeGroup, Optional<VolumeGroup.Status>> change);
 
     /**
-     * Returns the time since which a node is not Ready, or {@link #NODE_DELETED}; empty if it is
+     * Returns the time since which a node is not Ready, or {@link #NODE_GONE}; empty if it is
      * Ready.
      */
     Optional<Instant> nodeDownSince(String node);

@@ -18,9 +18,11 @@ public interface PodFence {
      * @param present whether there is any
      * @param idle whether none of them can be writing
      * @param waiting whether any waits to be admitted
+     * @param running whether any has passed its gate and has processes
      * @param unguarded the reason why the fence does not cover one of them, or an empty string
      */
-    record Pods(boolean present, boolean idle, boolean waiting, String unguarded) {}
+    record Pods(
+            boolean present, boolean idle, boolean waiting, boolean running, String unguarded) {}
 
     /** A freeze of pods, which ends when it is closed. */
     interface Frozen extends AutoCloseable {

@@ -22,7 +22,7 @@ record HolderPod(String node, String image) {
     private static final String LABEL = "portolan.dev/volume-holder";
 
     static boolean is(Document pod) {
-        return pod.name().startsWith(NAME_PREFIX) && pod.labels().containsKey(LABEL);
+        return pod.name().startsWith(NAME_PREFIX) && !GateContainer.isIn(pod);
     }
 
     ResourceKey key(GroupClaims group) {

@@ -1,5 +1,7 @@
 package dev.portolan.replication.node;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -21,10 +23,38 @@ record LocalPod(
 
     static boolean usesAny(Document pod, Namespace namespace, List<String> claims) {
         return pod.namespace().equals(namespace)
-                && !List.of("Succeeded", "Failed").contains(pod.text("status", "phase"))
                 && pod.items("spec", "volumes").stream()
                         .map(volume -> volume.at("/persistentVolumeClaim/claimName").asText())
                         .anyMatch(claims::contains);
+    }
+
+    static Optional<Document> reduce(Document pod) {
+        List<String> claims = pod.at("spec", "volumes").findValuesAsText("claimName");
+        if (claims.isEmpty()
+                || List.of("Succeeded", "Failed").contains(pod.text("status", "phase"))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                pod.edit(root -> {
+                    root.withObject("/metadata")
+                            .retain("name", "namespace", "uid", "deletionTimestamp");
+                    root.withObject("/spec").retain("initContainers");
+                    root.withObject("/status").retain("initContainerStatuses");
+                    claims.stream()
+                            .distinct()
+                            .forEach(claim ->
+                                    root.withArray("/spec/volumes")
+                                            .addObject()
+                                            .putObject("persistentVolumeClaim")
+                                            .put("claimName", claim));
+                    for (String list :
+                            List.of("/spec/initContainers", "/status/initContainerStatuses")) {
+                        root.withArray(list)
+                                .removeIf(container ->
+                                        !container.path("name").asText().equals(GateContainer.NAME))
+                                .forEach(gate -> ((ObjectNode) gate).retain("name", "state"));
+                    }
+                }));
     }
 
     ResourceKey key() {
@@ -41,6 +71,11 @@ record LocalPod(
 
     boolean isTerminating() {
         return object.has("metadata", "deletionTimestamp");
+    }
+
+    /** Returns true if the pod has passed its gate and has processes. */
+    boolean isRunning() {
+        return mayWrite() && GateContainer.hasAdmitted(object);
     }
 
     /** Returns true if the pod's own containers run, or may start without passing the gate. */

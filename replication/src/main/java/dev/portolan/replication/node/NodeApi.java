@@ -13,6 +13,14 @@ import java.util.Optional;
  */
 public interface NodeApi {
     /**
+     * Returns the part of a pod that {@link #pods} must keep, so that a tenant's large pods do not
+     * fill the cache; empty if the pod has finished or uses no claim.
+     */
+    static Optional<Document> reducePod(Document pod) {
+        return LocalPod.reduce(pod);
+    }
+
+    /**
      * Returns this node's pods from an informer cache, which outlasts an outage of the API server.
      * Empty until the first list has arrived.
      */

@@ -53,10 +53,20 @@ public final class NodeClaimMounts implements ClaimMounts {
     }
 
     private Path resolve(Document pod, String claim) {
-        String name =
-                require(new ResourceKey(ResourceType.VOLUME_CLAIMS, pod.namespace(), claim))
-                        .text("spec", "volumeName");
-        Document volume = require(ResourceKey.of(ResourceType.VOLUMES, name));
+        Document claimObject =
+                require(new ResourceKey(ResourceType.VOLUME_CLAIMS, pod.namespace(), claim));
+        String name = claimObject.text("spec", "volumeName");
+        // A tenant can name any volume in a claim. Only the volume's own reference proves the
+        // binding.
+        Document volume =
+                Optional.of(name)
+                        .filter(text -> claimObject.text("status", "phase").equals("Bound"))
+                        .map(bound -> require(ResourceKey.of(ResourceType.VOLUMES, bound)))
+                        .filter(found ->
+                                found.text("spec", "claimRef", "uid").equals(claimObject.uid()))
+                        .orElseThrow(() ->
+                                new ReplicationException(
+                                        "claim " + claim + " is not bound to a volume"));
         if (volume.text("spec", "volumeMode").equals("Block")) {
             throw new ReplicationException(
                     "claim " + claim + " is a raw block volume, which cannot be replicated yet");

@@ -56,13 +56,19 @@ public final class NodePodFence implements PodFence {
     @Override
     public Pods inspect(GroupClaims group) {
         if (!pods.isKnown()) {
-            return new Pods(/* present= */ false, /* idle= */ false, /* waiting= */ false, "");
+            return new Pods(
+                    /* present= */ false,
+                    /* idle= */ false,
+                    /* waiting= */ false,
+                    /* running= */ false,
+                    "");
         }
         List<LocalPod> found = pods.using(group);
         return new Pods(
                 !found.isEmpty(),
                 found.stream().noneMatch(LocalPod::mayWrite),
                 found.stream().anyMatch(pod -> pod.gate().isPresent()),
+                found.stream().anyMatch(LocalPod::isRunning),
                 found.stream()
                         .filter(pod -> !pod.isGated() && !pod.isHolder())
                         .map(pod ->
@@ -141,10 +147,7 @@ public final class NodePodFence implements PodFence {
 
     @Override
     public boolean drain(GroupClaims group) {
-        List<LocalPod> running =
-                pods.using(group).stream()
-                        .filter(pod -> pod.mayWrite() && GateContainer.hasAdmitted(pod.object()))
-                        .toList();
+        List<LocalPod> running = pods.using(group).stream().filter(LocalPod::isRunning).toList();
         for (LocalPod pod : running) {
             if (!pod.isTerminating()) {
                 LOG.info(
@@ -154,7 +157,7 @@ public final class NodePodFence implements PodFence {
                 api.delete(pod.key(), pod.object().uid());
             }
         }
-        return running.isEmpty();
+        return running.isEmpty() && pods.isKnown();
     }
 
     @Override

@@ -85,7 +85,8 @@ record FencingProof(GroupState state, List<Entry> live) {
             if (terms.epoch().compareTo(beforeEpoch) < 0
                     && !isAttested(state, terms)
                     && !state.timers().closedSince().containsKey(terms)
-                    && state.volumeGroupOn(terms.primary()).isEmpty()) {
+                    && (state.volumeGroupOn(terms.primary()).isEmpty()
+                            || (!entry.guarded() && reportsUnguardedPods(state, terms)))) {
                 Optional<String> problem = whyUnsealable(state, entry);
                 if (problem.isPresent()) {
                     return Optional.of(askForAttestation(state, terms.primary(), problem.get()));
@@ -149,11 +150,22 @@ record FencingProof(GroupState state, List<Entry> live) {
     }
 
     private static boolean hasStopped(GroupState state, LeaseTerms terms) {
-        return hasSeenLaterEpoch(state, terms.primary(), terms)
+        // The kubelet restarts a killed pod that has no gate. That is harmless if the member stays
+        // primary.
+        boolean staysStopped =
+                !reportsUnguardedPods(state, terms)
+                        || terms.primary().equals(state.grant().primary());
+        return (staysStopped && hasSeenLaterEpoch(state, terms.primary(), terms))
                 || statusOf(state, terms.primary())
                         .flatMap(VolumeGroup.Status::stepDown)
                         .filter(stepDown -> stepDown.epoch().equals(terms.epoch()))
                         .isPresent();
+    }
+
+    private static boolean reportsUnguardedPods(GroupState state, LeaseTerms terms) {
+        return statusOf(state, terms.primary())
+                .filter(status -> !status.host().unguarded().isEmpty())
+                .isPresent();
     }
 
     private static boolean isConfirmed(GroupState state, LeaseTerms terms) {

@@ -27,7 +27,7 @@ class HostElectionTest {
         "a,  3, b, true,     , nothing",
         "a,  3, b, false,    , host a",
         "a,  3, c, false,    , nothing",
-        "a,  3, b, true,    1, host b",
+        "a,  3, b, true,  999, nothing",
         "a,  3,  , false, 999, nothing",
         "a,  0, b, true,  299, nothing",
         "a,  0,  , false, 301, host b"
@@ -69,7 +69,7 @@ class HostElectionTest {
                                         status("a", 3, Optional.empty()),
                                         SELF,
                                         false,
-                                        Optional.of(MemberVolumeApi.NODE_DELETED),
+                                        Optional.of(MemberVolumeApi.NODE_GONE),
                                         NOW)
                                 .map(next -> next.host().node()))
                 .contains("b");
@@ -79,7 +79,11 @@ class HostElectionTest {
     void aTakeoverKeepsTheLedgerAndSkipsTheNumbersThatTheLostWriterMayHaveUsed() {
         VolumeGroup.Status next =
                 HostElection.decide(
-                                status("a", 3, Optional.empty()), SELF, true, Optional.of(NOW), NOW)
+                                status("a", 3, Optional.empty()),
+                                SELF,
+                                true,
+                                Optional.of(MemberVolumeApi.NODE_GONE),
+                                NOW)
                         .orElseThrow();
 
         assertThat(next.epochSeen()).isEqualTo(new Epoch(3));

@@ -133,7 +133,10 @@ final class FakeNode implements NodeApi, AutoCloseable {
 
     @Override
     public Optional<List<Document>> pods() {
-        return listed ? Optional.of(pods) : Optional.empty();
+        return listed
+                ? Optional.of(
+                        pods.stream().flatMap(pod -> NodeApi.reducePod(pod).stream()).toList())
+                : Optional.empty();
     }
 
     @Override

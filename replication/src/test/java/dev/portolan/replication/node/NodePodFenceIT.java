@@ -89,7 +89,7 @@ class NodePodFenceIT {
         fence.extend(DATA, LONG_LEASE);
         fence.admit(DATA, () -> Duration.ZERO);
         assertThat(gate.waitFor(GRACE)).isFalse();
-        assertThat(fence.inspect(DATA)).isEqualTo(new PodFence.Pods(true, true, true, ""));
+        assertThat(fence.inspect(DATA)).isEqualTo(new PodFence.Pods(true, true, true, false, ""));
 
         fence.admit(DATA, LONG_LEASE);
         assertThat(gate.waitFor()).isZero();
@@ -181,14 +181,49 @@ class NodePodFenceIT {
         node.startApplication("db-0");
         assertThat(fence.drain(DATA)).isFalse();
         assertThat(node.deleted).containsExactly("db-0");
+
+        node.listed = false;
+        assertThat(fence.drain(DATA)).as("without a list of pods").isFalse();
+    }
+
+    @Test
+    void aHugePodTakesLittleOfTheCache() {
+        Document pod =
+                Document.parse(
+"""
+{"metadata": {"name": "big", "labels": {"a": "HUGE"}}, "status": {"message": "HUGE"},
+ "spec": {"initContainers": [{"name": "portolan-gate", "args": ["HUGE"]}, {"name": "HUGE"}],
+          "volumes": [{"name": "HUGE"}, {"persistentVolumeClaim": {"claimName": "data"}}]}}
+"""
+                                .replace("HUGE", "x".repeat(100_000)));
+        assertThat(NodeApi.reducePod(pod).orElseThrow().toJson())
+                .contains("portolan-gate", "data")
+                .hasSizeLessThan(300);
+    }
+
+    @Test
+    void aClaimCannotNameAnotherTenantsVolume() throws Exception {
+        bindDataTo("{\"claimRef\": {\"uid\": \"other\"}, \"hostPath\": {\"path\": \"/bank\"}}");
+        node.startApplication("db-0");
+        assertThatThrownBy(() -> node.mounts().directory(SHOP, "data"))
+                .hasMessageContaining("not bound");
+    }
+
+    private void bindDataTo(String volumeSpec) {
+        node.objects.put(
+                new ResourceKey(ResourceType.VOLUME_CLAIMS, SHOP, "data"),
+                Document.parse(
+"""
+{"metadata": {"uid": "own"}, "spec": {"volumeName": "pv-1"}, "status": {"phase": "Bound"}}
+"""));
+        node.objects.put(
+                ResourceKey.of(ResourceType.VOLUMES, "pv-1"),
+                Document.parse("{\"spec\": " + volumeSpec + "}"));
     }
 
     @Test
     void aCsiVolumeIsFoundOnlyWhileItsPodHasProcesses() throws Exception {
-        node.objects.put(
-                new ResourceKey(ResourceType.VOLUME_CLAIMS, SHOP, "data"),
-                Document.parse("{\"spec\": {\"volumeName\": \"pv-1\"}}"));
-        node.objects.put(ResourceKey.of(ResourceType.VOLUMES, "pv-1"), Document.empty());
+        bindDataTo("{\"claimRef\": {\"uid\": \"own\"}}");
         Path volumes = directory.resolve("kubelet/pods/db-0/volumes");
         Files.createDirectories(volumes.resolve("kubernetes.io~empty-dir/pv-1"));
         NodeClaimMounts mounts = node.mounts();

@@ -28,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Steps the reconciler through failovers from the lost primary "a" to its replica "b". The lease
@@ -63,6 +62,7 @@ class FailoverFencingTest {
                     .withGeneration(
                             FIRST, new Generation(5), Optional.of(FencingFixture.START), true);
     private Optional<ClusterName> attested = Optional.empty();
+    private Optional<VolumeGroup.Status> statusOfA = Optional.empty();
 
     @Test
     void promotesOneLeaseAfterTheWitnessHasConfirmedTheEpoch() {
@@ -85,6 +85,25 @@ class FailoverFencingTest {
         reconcileAt(0, 600);
         assertThat(grant.epoch()).isEqualTo(FIRST);
         assertUnverified("has not confirmed that it stops every pod");
+    }
+
+    @Test
+    void anOldPrimaryThatRespondsIsNotStoppedWhileItHasUnguardedPods() {
+        reconcileAt(0);
+        assertThat(grant.epoch()).isEqualTo(SECOND);
+        lease = lease(false, B);
+        statusOfB = statusOfB.withFencing(SECOND, false, Optional.empty());
+        statusOfA =
+                Optional.of(
+                        statusOfB.withHost(
+                                VolumeGroup.Host.of(
+                                        "n1", "", false, "pod debug lacks the gate", FIRST)));
+        reconcileAt(1, 2, 20);
+        assertUnverified("has not confirmed that it stops every pod");
+
+        statusOfA = Optional.of(statusOfB);
+        reconcileAt(21);
+        assertThat(specOfB.role()).isEqualTo(Role.Primary);
     }
 
     @Test
@@ -183,20 +202,26 @@ class FailoverFencingTest {
 
     private void reconcileAt(int... seconds) {
         for (int second : seconds) {
+            Map<ClusterName, VolumeGroup> reports =
+                    new HashMap<>(Map.of(B, volumeGroup(specOfB, statusOfB)));
+            statusOfA.ifPresent(reported ->
+                    reports.put(
+                            A,
+                            volumeGroup(
+                                    VolumeGroup.Spec.of(
+                                            FencingFixture.GROUP,
+                                            Role.Secondary,
+                                            List.of(),
+                                            SECOND),
+                                    reported)));
             var group =
                     new GroupView(
                             FencingFixture.GROUP,
                             FencingFixture.CLAIMS,
                             Optional.of(grant),
                             Optional.of(new ObservedLease(lease, new Revision(1))),
-                            Set.of(B),
-                            Map.of(
-                                    B,
-                                    new VolumeGroup(
-                                            FencingFixture.GROUP.namespace(),
-                                            "orders-data",
-                                            specOfB,
-                                            statusOfB)));
+                            reports.keySet(),
+                            reports);
             ReplicationReconciler.Result result =
                     reconciler.reconcile(
                             state,
@@ -211,6 +236,10 @@ class FailoverFencingTest {
         }
     }
 
+    private static VolumeGroup volumeGroup(VolumeGroup.Spec spec, VolumeGroup.Status reported) {
+        return new VolumeGroup(FencingFixture.GROUP.namespace(), "orders-data", spec, reported);
+    }
+
     private void execute(ReplicationEffect effect) {
         if (effect instanceof ReplicationEffect.RaiseEpoch raise) {
             grant =
@@ -222,7 +251,8 @@ class FailoverFencingTest {
                             raise.reason());
         } else if (effect instanceof ReplicationEffect.UpdateLease update) {
             lease = update.lease();
-        } else if (effect instanceof ReplicationEffect.ApplySpec apply) {
+        } else if (effect instanceof ReplicationEffect.ApplySpec apply
+                && apply.member().equals(B)) {
             specOfB = apply.spec();
         } else if (effect instanceof ReplicationEffect.UpdateStatus update) {
             status = update.status();
