@@ -8,6 +8,9 @@ import dev.portolan.daemon.recovery.RecoveryClient;
 import dev.portolan.daemon.recovery.RecoveryPlan;
 import dev.portolan.daemon.recovery.RecoveryRun;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Divergence;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 
 import org.jspecify.annotations.Nullable;
@@ -25,7 +28,10 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** {@code portolan dr}: shows and moves the primaries of applications with replicated volumes. */
@@ -145,6 +151,54 @@ public final class DrCommand {
                             + " primary, without loss.")
     int failback(@Mixin MoveOptions options) throws InterruptedException, IOException {
         return move(RecoveryOperation.Type.Failback, options, Optional.empty());
+    }
+
+    @Command(
+            name = "discard",
+            description =
+                    "Deletes the unreplicated writes that former primaries have kept. This cannot"
+                        + " be undone.")
+    void discard(
+            @Mixin ApplicationSelection selection,
+            @Option(
+                            names = "--epoch",
+                            paramLabel = "EPOCH",
+                            description = "Deletes only the writes of this epoch (default: all).")
+                    Optional<Long> epoch,
+            @Option(
+                            names = {"-y", "--yes"},
+                            description = "Proceeds without asking.")
+                    boolean yes)
+            throws IOException {
+        UserKubeconfig config = server.kubeconfig();
+        try (ControlClient control = new ControlClient(config)) {
+            var client = new RecoveryClient(control);
+            Map<ProtectedApplication, List<Epoch>> discards = new LinkedHashMap<>();
+            for (ProtectedApplication application : selection.require(client, config)) {
+                for (Divergence.Located kept : application.status().divergences()) {
+                    // An earlier request stays in the spec until its member has carried it out.
+                    if (epoch.map(chosen -> chosen == kept.epoch().value()).orElse(true)
+                            || application.spec().discardDivergences().contains(kept.epoch())) {
+                        print(
+                                out(),
+                                application.qualifiedName()
+                                        + ": "
+                                        + ProtectionReport.describe(kept));
+                        discards.computeIfAbsent(application, _ -> new ArrayList<>())
+                                .add(kept.epoch());
+                    }
+                }
+            }
+            if (discards.isEmpty()) {
+                throw new ClientException(
+                        "no such unreplicated writes are kept; see `portolan dr status`");
+            }
+            if (!yes) {
+                confirm(out());
+            }
+            discards.forEach(client::discard);
+            print(out(), "each member deletes them as soon as it is reachable");
+        }
     }
 
     private int move(

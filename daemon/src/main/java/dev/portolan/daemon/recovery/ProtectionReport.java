@@ -3,6 +3,7 @@ package dev.portolan.daemon.recovery;
 import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
+import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 
 import java.time.Duration;
@@ -85,6 +86,38 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
                                                 member,
                                                 application.name(),
                                                 application.namespace())));
+        for (Divergence.Located kept : status.divergences()) {
+            notes.add("Unreplicated writes: " + describe(kept));
+            if (!kept.node().isEmpty()) {
+                notes.add("  fetch:   " + fetchCommand(kept));
+            }
+            notes.add(
+                    "  discard: portolan dr discard %s -n %s --epoch %s"
+                            .formatted(application.name(), application.namespace(), kept.epoch()));
+        }
         return notes;
+    }
+
+    public static String describe(Divergence.Located kept) {
+        return "%s kept %d bytes from epoch %s in %s%s"
+                .formatted(
+                        kept.member(),
+                        kept.bytes(),
+                        kept.epoch(),
+                        kept.node().isEmpty() ? "" : kept.node() + ":",
+                        kept.path());
+    }
+
+    /** Returns a shell command. The member reports the node and the path, so both are quoted. */
+    private static String fetchCommand(Divergence.Located kept) {
+        return "scp -r -- %s %s-e%s"
+                .formatted(
+                        quote("root@" + kept.node() + ":" + kept.path()),
+                        kept.group(),
+                        kept.epoch());
+    }
+
+    private static String quote(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
     }
 }

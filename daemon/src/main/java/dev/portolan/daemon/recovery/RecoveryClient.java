@@ -10,6 +10,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 
@@ -72,6 +73,22 @@ public final class RecoveryClient {
                         .map(MemberCluster::name)
                         .collect(Collectors.toSet());
         return ready::contains;
+    }
+
+    /** Asks the members to delete the unreplicated writes of these epochs. */
+    public void discard(ProtectedApplication application, List<Epoch> epochs) {
+        ObjectNode patch = Json.mapper().createObjectNode();
+        patch.putObject("spec").set("discardDivergences", Json.array(epochs));
+        ControlClient.require(
+                control.send(
+                        "PATCH",
+                        path(
+                                ResourceType.PROTECTED_APPLICATIONS,
+                                application.namespace(),
+                                application.name()),
+                        "application/merge-patch+json",
+                        patch.toString()),
+                "updating " + application.qualifiedName());
     }
 
     /** Creates an operation with a generated name. */

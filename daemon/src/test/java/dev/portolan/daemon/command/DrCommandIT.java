@@ -10,6 +10,7 @@ import dev.portolan.daemon.recovery.RecoveryClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.simulator.SimulatedFleetSpec;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +70,7 @@ class DrCommandIT {
               template:
                 metadata:
                   labels: {app: %1$s}
-                  annotations: {simulator.portolan.dev/journal: data}
+                  annotations: {simulator.portolan.dev/journal: data, simulator.portolan.dev/journal-interval-ms: "20"}
                 spec:
                   containers:
                     - name: main
@@ -137,6 +139,21 @@ class DrCommandIT {
                                             "portolan_dr_last_recovery_max_loss_seconds{application=\"db\",namespace=\"shop\",type=\"Failover\"}"
                                                 + " "
                                                     + recovery.maxLossSeconds().orElseThrow()));
+
+            await().atMost(TIMEOUT).until(() -> !status(federation, "db").divergences().isEmpty());
+            Divergence.Located kept = status(federation, "db").divergences().getFirst();
+            assertThat(kept.member().value()).isEqualTo(home);
+            assertThat(kept.bytes()).isPositive();
+            assertThat(Path.of(kept.path())).isNotEmptyDirectory();
+            assertThat(status(federation, "db").conditions())
+                    .anyMatch(condition -> condition.type().equals("DivergenceRetained"));
+            assertThat(dr(federation, 0, "status", "db").out())
+                    .contains(
+                            kept.path(), "portolan dr discard db -n shop --epoch " + kept.epoch());
+            dr(federation, 1, "discard", "db", "--epoch", "99", "--yes");
+            dr(federation, 0, "discard", "db", "--yes");
+            await().atMost(TIMEOUT).until(() -> status(federation, "db").divergences().isEmpty());
+            assertThat(Path.of(kept.path())).doesNotExist();
 
             String namespace = "/api/v1/namespaces/shop";
             ControlClient.require(federation.client().send("DELETE", namespace, "", ""), "delete");

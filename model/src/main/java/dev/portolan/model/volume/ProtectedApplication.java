@@ -36,6 +36,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param priority the rank in a recovery of several applications; higher values move first
      * @param dependsOn the applications in this namespace that such a recovery moves before this
      *     one
+     * @param discardDivergences the epochs whose unreplicated writes the members delete
      */
     public record Spec(
             String policyRef,
@@ -43,7 +44,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             List<Group> groups,
             Optional<ClusterName> preferredMember,
             int priority,
-            List<String> dependsOn) {
+            List<String> dependsOn,
+            List<Epoch> discardDivergences) {
         public Spec {
             groups =
                     groups == null || groups.isEmpty()
@@ -51,6 +53,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                             : List.copyOf(groups);
             preferredMember = preferredMember == null ? Optional.empty() : preferredMember;
             dependsOn = Json.listOrEmpty(dependsOn);
+            discardDivergences = Json.listOrEmpty(discardDivergences);
         }
     }
 
@@ -81,6 +84,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param lastRecovery the latest completed move
      * @param failbackSuspended the preferred member, while automatic failback to it is suspended
      *     because a RecoveryOperation moved the primary away
+     * @param divergences the unreplicated writes that former primaries have kept
      */
     public record Status(
             Optional<ClusterName> primary,
@@ -92,7 +96,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             Optional<ClusterName> target,
             Optional<Recovery> recovery,
             Optional<Recovery> lastRecovery,
-            Optional<ClusterName> failbackSuspended) {
+            Optional<ClusterName> failbackSuspended,
+            List<Divergence.Located> divergences) {
         public static final Status EMPTY =
                 new Status(
                         Optional.empty(),
@@ -104,7 +109,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.empty());
+                        Optional.empty(),
+                        List.of());
 
         public Status {
             primary = primary == null ? Optional.empty() : primary;
@@ -112,6 +118,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             phase = phase == null ? "" : phase;
             reason = reason == null ? "" : reason;
             replicas = Json.listOrEmpty(replicas);
+            divergences = Json.listOrEmpty(divergences);
             conditions = Json.listOrEmpty(conditions);
             target = target == null ? Optional.empty() : target;
             recovery = recovery == null ? Optional.empty() : recovery;
@@ -135,7 +142,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     target,
                     recovery,
                     lastRecovery,
-                    failbackSuspended);
+                    failbackSuspended,
+                    divergences);
         }
 
         public Status withPhase(String newPhase, String newReason) {
@@ -149,7 +157,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     target,
                     recovery,
                     lastRecovery,
-                    failbackSuspended);
+                    failbackSuspended,
+                    divergences);
         }
 
         public Status withRecoveries(
@@ -166,7 +175,23 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     target,
                     current,
                     last,
-                    suspended);
+                    suspended,
+                    divergences);
+        }
+
+        public Status withDivergences(List<Divergence.Located> newDivergences) {
+            return new Status(
+                    primary,
+                    epoch,
+                    phase,
+                    reason,
+                    replicas,
+                    conditions,
+                    target,
+                    recovery,
+                    lastRecovery,
+                    failbackSuspended,
+                    newDivergences);
         }
 
         public Status withReplicas(List<Replica> newReplicas) {
@@ -180,7 +205,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     target,
                     recovery,
                     lastRecovery,
-                    failbackSuspended);
+                    failbackSuspended,
+                    divergences);
         }
 
         public Status withConditions(List<Condition> newConditions) {
@@ -194,7 +220,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     target,
                     recovery,
                     lastRecovery,
-                    failbackSuspended);
+                    failbackSuspended,
+                    divergences);
         }
 
         public Status withTarget(Optional<ClusterName> newTarget) {
@@ -208,7 +235,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     newTarget,
                     recovery,
                     lastRecovery,
-                    failbackSuspended);
+                    failbackSuspended,
+                    divergences);
         }
     }
 

@@ -56,6 +56,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
      * @param primary the epoch's primary, which is the only accepted sender of snapshots
      * @param storage the templates for claims that do not exist yet
      * @param lease the terms under which this member renews its lease; only for a primary
+     * @param discardDivergences the epochs whose unreplicated writes the agent deletes
      */
     public record Spec(
             String group,
@@ -69,7 +70,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             long renewed,
             Optional<ClusterName> primary,
             List<ClaimStorage> storage,
-            Optional<LeaseTerms> lease) {
+            Optional<LeaseTerms> lease,
+            List<Epoch> discardDivergences) {
         public Spec {
             claims = Json.listOrEmpty(claims);
             claims.forEach(VolumeGroup::requireClaimName);
@@ -77,6 +79,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             sendTo = Json.listOrEmpty(sendTo);
             primary = primary == null ? Optional.empty() : primary;
             storage = Json.listOrEmpty(storage);
+            discardDivergences = Json.listOrEmpty(discardDivergences);
             lease = lease == null ? Optional.empty() : lease;
         }
 
@@ -94,7 +97,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     0,
                     Optional.empty(),
                     List.of(),
-                    Optional.empty());
+                    Optional.empty(),
+                    List.of());
         }
 
         public Spec withTerm(Term newTerm) {
@@ -110,7 +114,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     renewed,
                     primary,
                     storage,
-                    lease);
+                    lease,
+                    discardDivergences);
         }
 
         public Spec withPrimary(Optional<ClusterName> newPrimary) {
@@ -126,7 +131,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     renewed,
                     newPrimary,
                     storage,
-                    lease);
+                    lease,
+                    discardDivergences);
         }
 
         public Spec withLease(Optional<LeaseTerms> newLease, long newRenewed) {
@@ -142,7 +148,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     newRenewed,
                     primary,
                     storage,
-                    newLease);
+                    newLease,
+                    discardDivergences);
         }
     }
 
@@ -186,6 +193,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
      * @param generationEpoch the epoch in which that snapshot was taken
      * @param stepDown present once a demoted primary has stopped writing
      * @param witnessPort the port on which the agent votes on the primary's lease
+     * @param divergences the unreplicated writes that this member kept when it lost the primary
+     *     role
      */
     public record Status(
             Epoch epochSeen,
@@ -200,7 +209,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             Optional<StepDown> stepDown,
             int witnessPort,
             LeaseStatus lease,
-            Host host) {
+            Host host,
+            List<Divergence> divergences) {
         public static final Status EMPTY =
                 new Status(
                         Epoch.NONE,
@@ -215,13 +225,15 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                         Optional.empty(),
                         0,
                         LeaseStatus.NONE,
-                        Host.NONE);
+                        Host.NONE,
+                        List.of());
 
         public Status {
             epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
             generation = generation == null ? Generation.NONE : generation;
             cutTime = cutTime == null ? Optional.empty() : cutTime;
             sent = Json.listOrEmpty(sent);
+            divergences = Json.listOrEmpty(divergences);
             message = message == null ? "" : message;
             generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
             stepDown = stepDown == null ? Optional.empty() : stepDown;
@@ -244,7 +256,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     newStepDown,
                     witnessPort,
                     lease,
-                    host);
+                    host,
+                    divergences);
         }
 
         public Status withGeneration(
@@ -265,7 +278,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     stepDown,
                     witnessPort,
                     lease,
-                    host);
+                    host,
+                    divergences);
         }
 
         public Status withTransfers(int newReceiverPort, List<TargetProgress> newSent) {
@@ -282,7 +296,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     stepDown,
                     witnessPort,
                     lease,
-                    host);
+                    host,
+                    divergences);
         }
 
         public Status withMessage(String newMessage) {
@@ -299,7 +314,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     stepDown,
                     witnessPort,
                     lease,
-                    host);
+                    host,
+                    divergences);
         }
 
         public Status withWitnessPort(int newWitnessPort) {
@@ -316,7 +332,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     stepDown,
                     newWitnessPort,
                     lease,
-                    host);
+                    host,
+                    divergences);
         }
 
         public Status withLease(LeaseStatus newLease) {
@@ -333,7 +350,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     stepDown,
                     witnessPort,
                     newLease,
-                    host);
+                    host,
+                    divergences);
         }
 
         public Status withHost(Host newHost) {
@@ -350,7 +368,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     stepDown,
                     witnessPort,
                     lease,
-                    newHost);
+                    newHost,
+                    divergences);
         }
     }
 

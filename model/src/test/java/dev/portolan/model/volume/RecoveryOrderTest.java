@@ -58,7 +58,8 @@ class RecoveryOrderTest {
                         List.of(),
                         Optional.empty(),
                         priority,
-                        List.of(dependsOn)),
+                        List.of(dependsOn),
+                        List.of()),
                 ProtectedApplication.Status.EMPTY);
     }
 }

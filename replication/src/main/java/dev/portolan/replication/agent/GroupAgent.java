@@ -6,6 +6,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.generation.DivergenceDirectories;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.StagedGeneration;
@@ -38,6 +39,7 @@ final class GroupAgent {
     private final GroupPods pods;
     private final GroupSnapshotter snapshotter;
     private final VolumeHandover handover;
+    private final DivergenceDirectories divergences;
     private final GenerationReplicator replicator;
     private final VolumeLeaseRenewer leaseRenewer;
     private final ReentrantLock lock = new ReentrantLock();
@@ -71,6 +73,7 @@ final class GroupAgent {
         pods = new GroupPods(ports, gate);
         snapshotter = new GroupSnapshotter(ports, gate, pods, generations);
         handover = new VolumeHandover(ports, generations);
+        divergences = new DivergenceDirectories(directory);
         replicator = new GenerationReplicator(self, generations.store(), ports.network(), options);
         leaseRenewer = new VolumeLeaseRenewer(self, group, ports, gate, options);
     }
@@ -132,6 +135,7 @@ final class GroupAgent {
                 message =
                         pods.drainFor(volumeGroup.get().spec())
                                 .orElseGet(() -> apply(volumeGroup.get()));
+                divergences.update(volumeGroup.get().spec().discardDivergences());
             }
         } catch (ReplicationException e) {
             if (!message.equals(e.getMessage())) {
@@ -285,19 +289,12 @@ final class GroupAgent {
                 newest.isPresent() && generations.isVerified(),
                 replicator.acknowledged(),
                 receiverPort,
-                statusMessage(denial),
+                message.isEmpty() ? denial.orElse("") : message,
                 newest.map(manifest -> manifest.id().epoch()).orElse(Epoch.NONE),
                 current.stepDown(),
                 0,
                 leaseRenewer.report(),
-                pods.report(current, current.isWriter() && denial.isEmpty()));
-    }
-
-    private String statusMessage(Optional<String> denial) {
-        String problem = message.isEmpty() ? denial.orElse("") : message;
-        String divergence = handover.divergenceMessage();
-        return problem.isEmpty() || divergence.isEmpty()
-                ? problem + divergence
-                : problem + "; " + divergence;
+                pods.report(current, current.isWriter() && denial.isEmpty()),
+                divergences.retained());
     }
 }

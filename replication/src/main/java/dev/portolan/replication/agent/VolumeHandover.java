@@ -27,16 +27,10 @@ final class VolumeHandover {
 
     private final AgentPorts ports;
     private final LocalGenerations generations;
-    private volatile String divergenceMessage = "";
 
     VolumeHandover(AgentPorts ports, LocalGenerations generations) {
         this.ports = ports;
         this.generations = generations;
-    }
-
-    /** Returns a status message about the most recently preserved writes, or an empty string. */
-    String divergenceMessage() {
-        return divergenceMessage;
     }
 
     /** Creates the claims that do not exist yet. */
@@ -108,11 +102,6 @@ final class VolumeHandover {
                             .store()
                             .preserveDivergence(
                                     writerEpoch, ports.clock().wall().instant(), directories);
-            divergenceMessage =
-                    "unreplicated writes of epoch "
-                            + writerEpoch
-                            + " are preserved in "
-                            + divergenceDirectory.getFileName();
             LOG.warn(
                     "event=divergence-kept group={} folder={}",
                     ledger.group(),

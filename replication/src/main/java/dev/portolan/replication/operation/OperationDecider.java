@@ -1,7 +1,6 @@
 package dev.portolan.replication.operation;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
@@ -9,6 +8,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.planner.ReplicationPlanner;
 import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.RequestedMove;
 import dev.portolan.replication.view.ApplicationView;
@@ -152,11 +152,9 @@ public final class OperationDecider {
         boolean overdue =
                 status.startTime().orElseThrow().plus(FAILOVER_START_TIMEOUT).isBefore(now);
         String reason =
-                application.conditions().stream()
-                        .map(Condition::reason)
-                        .filter("FencingUnverified"::equals)
-                        .findFirst()
-                        .orElse("Blocked");
+                application.phase().equals(ProtectionPhase.FencingUnverified.name())
+                        ? application.phase()
+                        : "Blocked";
         return overdue
                 ? status.failed(reason, application.reason(), now)
                 : status.running(reason, application.reason(), now);

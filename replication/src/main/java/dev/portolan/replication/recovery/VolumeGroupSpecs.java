@@ -85,13 +85,14 @@ final class VolumeGroupSpecs {
 
     /**
      * Returns the spec updates for reachable secondaries: the selected replicas, and any member
-     * with a spec from an older epoch, such as a former primary.
+     * with a spec from an older epoch, such as a former primary, or with divergences to discard.
      */
     List<ReplicationEffect> updateSecondaries() {
         var members = new TreeSet<>(selection.replicas());
         group.volumeGroups()
                 .forEach((member, volumeGroup) -> {
-                    if (volumeGroup.spec().epoch().compareTo(grant.epoch()) < 0) {
+                    if (volumeGroup.spec().epoch().compareTo(grant.epoch()) < 0
+                            || !volumeGroup.status().divergences().isEmpty()) {
                         members.add(member);
                     }
                 });
@@ -136,7 +137,8 @@ final class VolumeGroupSpecs {
                 role == Role.Primary ? controlVote() : 0,
                 Optional.of(grant.primary()),
                 storageOn(member),
-                terms.filter(_ -> role == Role.Primary));
+                terms.filter(_ -> role == Role.Primary),
+                context.application().spec().discardDivergences());
     }
 
     /**

@@ -73,10 +73,10 @@ public final class ProtectionStatusBuilder {
         conditions =
                 fencedCondition(view, decisions, primary.or(before::primary).isPresent(), now)
                         .mergeInto(conditions);
-        return before.withPrimary(primary.or(before::primary), epoch)
+        return DivergenceStatus.update(before.withConditions(conditions), view, now)
+                .withPrimary(primary.or(before::primary), epoch)
                 .withPhase(worst.phase().name(), worst.reason())
                 .withReplicas(replicas)
-                .withConditions(conditions)
                 .withTarget(
                         target(view, before)
                                 .filter(member ->

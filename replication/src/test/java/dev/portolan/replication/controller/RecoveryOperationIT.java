@@ -129,6 +129,34 @@ class RecoveryOperationIT {
     }
 
     @Test
+    void attestationUnblocksAFailoverWhoseFencingIsUnverified() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon");
+                var _ = new WriterPod(federation, "fra")) {
+            protect(federation);
+            federation.stopLeader();
+            federation.isolate("fra");
+            federation.loseLease();
+            federation.startLeader(2);
+            federation.request("plain", "'type': 'Failover', 'acceptDataLoss': true");
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation
+                                    .operation("plain")
+                                    .message()
+                                    .contains("--attest-stopped fra"));
+            assertThat(federation.operation("plain").reason()).isEqualTo("FencingUnverified");
+
+            federation.request(
+                    "attested",
+                    "'type': 'Failover', 'acceptDataLoss': true, 'attestStopped': 'fra'");
+
+            assertThat(awaitEnd(federation, "attested").message())
+                    .startsWith("failover from fra to lon");
+            assertThat(federation.operation("plain").reason()).isEqualTo("Superseded");
+        }
+    }
+
+    @Test
     void badRequestsFailWithOneReasonAndMoveNothing() throws Exception {
         Map<String, String> requests =
                 Map.of(

@@ -314,6 +314,11 @@ public final class ReplicationTestbed implements AutoCloseable {
         return store.get(APPLICATION, ReadConsistency.LOCAL).isPresent();
     }
 
+    /** Removes the record of the lease terms, without which fencing cannot be proved. */
+    public void loseLease() {
+        store.remove(VolumeGroup.leaseKey(GROUP));
+    }
+
     public boolean leaseExists() {
         return store.get(VolumeGroup.leaseKey(GROUP), ReadConsistency.LOCAL).isPresent();
     }

@@ -42,6 +42,7 @@ final class FencingFixture {
                     List.of(),
                     Optional.of(new ClusterName("a")),
                     0,
+                    List.of(),
                     List.of());
 
     private static final Placement PLACEMENT =

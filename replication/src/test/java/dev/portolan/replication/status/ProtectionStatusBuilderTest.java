@@ -129,7 +129,7 @@ class ProtectionStatusBuilderTest {
                 new Namespace("shop"),
                 "orders",
                 new ProtectedApplication.Spec(
-                        "tight", target, List.of(), Optional.empty(), 0, List.of()),
+                        "tight", target, List.of(), Optional.empty(), 0, List.of(), List.of()),
                 status);
     }
 

@@ -49,6 +49,7 @@ spec:
                       pvcSelector: {$ref: dev.portolan.LabelSelector, description: A label selector over the workload's PersistentVolumeClaims.}
                 preferredMember: {$ref: dev.portolan.ClusterName, description: "The preferred primary cluster. The workload returns there automatically, unless a RecoveryOperation moved it away."}
                 priority: {type: integer, format: int32, description: The rank when `portolan dr` moves all applications of a member. Higher values move first. Defaults to 0.}
+                discardDivergences: {type: array, maxItems: 256, items: {type: integer, format: int64, minimum: 0}, description: The epochs whose unreplicated writes the members delete. `portolan dr discard` sets it.}
                 dependsOn: {type: array, maxItems: 32, items: {type: string}, description: The ProtectedApplications in this namespace that `portolan dr` moves before this one. Cycles are rejected.}
             status:
               type: object
@@ -61,6 +62,19 @@ spec:
                 reason: {type: string, description: The reason for the current phase.}
                 recovery: {$ref: dev.portolan.Recovery, description: The move of the primary that is in progress.}
                 lastRecovery: {$ref: dev.portolan.Recovery, description: The latest completed move and its data loss.}
+                divergences:
+                  type: array
+                  description: The unreplicated writes that former primaries have kept.
+                  items:
+                    type: object
+                    required: [member, group, epoch, path]
+                    properties:
+                      member: {$ref: dev.portolan.ClusterName, description: The former primary.}
+                      group: {type: string, description: The volume group.}
+                      node: {type: string, description: The node that holds the directory.}
+                      epoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the member wrote them.}
+                      bytes: {type: integer, format: int64, minimum: 0, description: "The size of the whole copy, not only of the unreplicated writes."}
+                      path: {type: string, description: "The directory on the agent's node, with one subdirectory per claim."}
                 failbackSuspended: {$ref: dev.portolan.ClusterName, description: "The preferred member, while automatic failback to it is suspended because a RecoveryOperation moved the primary away."}
                 replicas:
                   type: array

@@ -56,6 +56,7 @@ spec:
                       address: {type: string, description: The agent's address.}
                       port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The agent's port.}
                 intervalSeconds: {type: integer, format: int64, minimum: 0, description: The interval between snapshots.}
+                discardDivergences: {type: array, maxItems: 256, items: {type: integer, format: int64, minimum: 0}, description: The epochs whose unreplicated writes the agent deletes.}
                 renewed: {type: integer, format: int64, minimum: 0, description: The control cluster's vote. It repeats the latest status.lease.request that it granted.}
                 lease:
                   type: object
@@ -137,6 +138,16 @@ spec:
                     version: {type: integer, format: int64, minimum: 0, description: The version of the terms in use. The agent never uses a lower one again.}
                     seconds: {type: integer, format: int64, minimum: 0, description: The duration of a lease under those terms.}
                     request: {type: integer, format: int64, minimum: 0, description: A random number that asks for the control cluster's vote.}
+                divergences:
+                  type: array
+                  description: The unreplicated writes that this member kept when it lost the primary role.
+                  items:
+                    type: object
+                    required: [epoch, path]
+                    properties:
+                      epoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the member wrote them.}
+                      bytes: {type: integer, format: int64, minimum: 0, description: "The size of the whole copy, not only of the unreplicated writes."}
+                      path: {type: string, description: "The directory on the agent's node, with one subdirectory per claim."}
                 host:
                   type: object
                   description: The node that owns the group in this member.

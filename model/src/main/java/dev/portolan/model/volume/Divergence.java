@@ -1,0 +1,25 @@
+package dev.portolan.model.volume;
+
+import dev.portolan.model.cluster.ClusterName;
+
+/**
+ * A copy of a former primary's volumes that holds writes which its successor never received.
+ *
+ * @param epoch the epoch in which the member wrote them
+ * @param bytes the size of the whole copy, not only of those writes
+ * @param path the directory on the agent's node, with one subdirectory per claim
+ */
+public record Divergence(Epoch epoch, long bytes, String path) {
+    /**
+     * A divergence and its location in the federation.
+     *
+     * @param group the name of the volume group
+     * @param node the node that holds the directory; empty in a simulated member
+     */
+    public record Located(
+            ClusterName member, String group, String node, Epoch epoch, long bytes, String path) {
+        public Located {
+            node = node == null ? "" : node;
+        }
+    }
+}

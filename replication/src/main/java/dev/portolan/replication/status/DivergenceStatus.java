@@ -1,0 +1,74 @@
+package dev.portolan.replication.status;
+
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.volume.Divergence;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Collects the unreplicated writes that former primaries have kept into {@code
+ * ProtectedApplication.status.divergences}, and sets the condition DivergenceRetained while there
+ * are any. Pure.
+ */
+final class DivergenceStatus {
+    private static final String TYPE = "DivergenceRetained";
+
+    private DivergenceStatus() {}
+
+    /**
+     * Returns the status with the members' reports. An unreachable member keeps its last report.
+     */
+    static ProtectedApplication.Status update(
+            ProtectedApplication.Status status, ApplicationView view, Instant now) {
+        List<Divergence.Located> found = new ArrayList<>();
+        for (GroupView group : view.groups()) {
+            String name = group.name().group();
+            group.volumeGroups()
+                    .forEach((member, volumeGroup) -> {
+                        String node = volumeGroup.status().host().node();
+                        for (Divergence kept : volumeGroup.status().divergences()) {
+                            found.add(
+                                    new Divergence.Located(
+                                            member,
+                                            name,
+                                            node,
+                                            kept.epoch(),
+                                            kept.bytes(),
+                                            kept.path()));
+                        }
+                    });
+            status.divergences().stream()
+                    .filter(known ->
+                            known.group().equals(name)
+                                    && view.members().containsKey(known.member())
+                                    && !group.reachable().contains(known.member()))
+                    .forEach(found::add);
+        }
+        found.sort(
+                Comparator.comparing(Divergence.Located::epoch)
+                        .thenComparing(Divergence.Located::group)
+                        .thenComparing(Divergence.Located::member));
+        if (found.isEmpty()) {
+            return status.withDivergences(found)
+                    .withConditions(
+                            status.conditions().stream()
+                                    .filter(condition -> !condition.type().equals(TYPE))
+                                    .toList());
+        }
+        String message =
+                "%s kept unreplicated writes in copies of %d bytes; `portolan dr status` shows how to fetch or discard them"
+                        .formatted(
+                                found.stream().map(Divergence.Located::member).distinct().toList(),
+                                found.stream().mapToLong(Divergence.Located::bytes).sum());
+        return status.withDivergences(found)
+                .withConditions(
+                        Condition.of(TYPE, true, "UnreplicatedWrites", message, now)
+                                .mergeInto(status.conditions()));
+    }
+}
