@@ -22,6 +22,7 @@ class VolumeRandomFaultsIT {
     private static final String HEADER =
             "seed\tfault\tdelay_ms\tfrom\tto\tdowntime_ms\tlost_commits\tlost_ms\treported_loss_s"
                     + "\tcommit";
+    private static final List<MemberFault> FAULTS = List.of(MemberFault.values());
     private static final int MAX_DELAY_MILLIS = 6_000;
 
     @Test
@@ -34,8 +35,7 @@ class VolumeRandomFaultsIT {
                 int seed = new Random().nextInt(1_000_000);
                 var random = new Random(seed);
                 Duration delay = Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS));
-                MemberFault fault =
-                        MemberFault.values()[random.nextInt(MemberFault.values().length)];
+                MemberFault fault = FAULTS.get(random.nextInt(FAULTS.size()));
                 System.out.printf("seed %d: %s after %s%n", seed, fault, delay);
 
                 postgres.awaitCommitAfter(Instant.now().plus(delay));

@@ -41,8 +41,8 @@ class NodePodFenceIT {
             new GroupClaims(new GroupName(SHOP, "db", "data"), List.of("data"));
     private static final GroupClaims LOGS =
             new GroupClaims(new GroupName(SHOP, "db", "logs"), List.of("logs"));
-    private static final Supplier<Duration> LONG_LEASE = () -> Duration.ofHours(1);
-    private static final Supplier<Duration> SHORT_LEASE = () -> Duration.ofMillis(100);
+    private static final Supplier<Duration> LONG_LEASE = remaining(Duration.ofHours(1));
+    private static final Supplier<Duration> SHORT_LEASE = remaining(Duration.ofMillis(100));
 
     /**
      * Several ticks of the watchdog, in which a process that must survive would have been killed.
@@ -207,6 +207,10 @@ class NodePodFenceIT {
         node.startApplication("db-0");
         assertThatThrownBy(() -> node.mounts().directory(SHOP, "data"))
                 .hasMessageContaining("not bound");
+    }
+
+    private static Supplier<Duration> remaining(Duration time) {
+        return () -> time;
     }
 
     private void bindDataTo(String volumeSpec) {
