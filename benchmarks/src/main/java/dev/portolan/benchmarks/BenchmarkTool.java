@@ -21,6 +21,8 @@ public enum BenchmarkTool {
     NAMED("bind9"),
     NSD("nsd"),
     OPENSSL("openssl"),
+    RESTIC("restic"),
+    RSYNC("rsync"),
     TASKSET("util-linux"),
     WRK("wrk");
 

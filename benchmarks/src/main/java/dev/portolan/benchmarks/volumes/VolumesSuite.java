@@ -1,5 +1,6 @@
 package dev.portolan.benchmarks.volumes;
 
+import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.BenchmarkSuite;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
@@ -37,13 +38,15 @@ public final class VolumesSuite implements BenchmarkSuite {
     }
 
     @Override
+    public List<BenchmarkTool> requiredTools() {
+        return List.of(BenchmarkTool.RSYNC, BenchmarkTool.RESTIC);
+    }
+
+    @Override
     public void run(boolean quick, Consumer<ResultRow> rows) throws Exception {
-        if (!VolumeTools.isInstalled("rsync")) {
-            throw new IOException("the goals for volumes are relative to rsync: install it");
-        }
         // The first run warms up the JVM, as an agent that has been running is.
         measureDatabase(64, false, _ -> {});
-        measureDatabase(quick ? 128 : 2048, VolumeTools.isInstalled("restic"), rows);
+        measureDatabase(quick ? 128 : 2048, true, rows);
         if (ReflinkPause.isPossible()) {
             measurePause(quick ? 160 : 10_240, rows);
         } else {

@@ -1,5 +1,7 @@
 package dev.portolan.replication.generation;
 
+import java.util.List;
+import java.util.ArrayList;
 import dev.portolan.replication.linux.OpenFile;
 import dev.portolan.replication.pages.PageDigest;
 import dev.portolan.replication.pages.PageReader;
@@ -15,7 +17,10 @@ import java.util.Optional;
  * comparing is several times faster than SHA-256. Not thread-safe.
  */
 final class FileDigester implements AutoCloseable {
-    private static final int BATCH_PAGES = 16;
+    private static final int BATCH_PAGES = 64;
+
+    /** Fewer pages are hashed faster than another thread wakes up. */
+    private static final int MIN_PARALLEL_PAGES = 32;
 
     private final PageStore store;
     private final PageReader stored;
@@ -51,35 +56,47 @@ final class FileDigester implements AutoCloseable {
             if (batch.hasRemaining()) {
                 size = offset + batch.position();
             }
-            for (int start = 0; start < batch.position(); start += PageDigest.PAGE_BYTES) {
-                int page = (int) ((offset + start) / PageDigest.PAGE_BYTES);
-                ByteBuffer bytes =
-                        batch.slice(
-                                start, Math.min(PageDigest.PAGE_BYTES, batch.position() - start));
-                digest(bytes, page, previous).write(digests, page * PageDigest.BYTES);
-            }
+            digestBatch((int) (offset / PageDigest.PAGE_BYTES), previous, digests);
             offset += batch.position();
         }
         return new PageDigests(
                 size, digests.limit((int) PageDigests.pageCount(size) * PageDigest.BYTES));
     }
 
-    private PageDigest digest(ByteBuffer bytes, int page, PageDigests previous) throws IOException {
-        PageDigest before = PageDigest.ZEROS;
-        if (page < previous.count() && previous.length(page) == bytes.remaining()) {
-            before = previous.digest(page);
-            Optional<ByteBuffer> old = stored.read(before, bytes.remaining());
-            if (old.isPresent() && old.get().mismatch(bytes) < 0) {
-                return before;
+    private void digestBatch(int firstPage, PageDigests previous, ByteBuffer digests) throws IOException {
+        List<Integer> changed = new ArrayList<>();
+        for (int i = 0; i < PageDigests.pageCount(batch.position()); i++) {
+            if (isUnchanged(batchPage(i), firstPage + i, previous)) {
+                previous.digest(firstPage + i).write(digests, (firstPage + i) * PageDigest.BYTES);
+            } else {
+                changed.add(i);
             }
         }
-        PageDigest digest = PageDigest.of(bytes);
-        if (digest.equals(before)) {
-            // Equal digests with different bytes: the check discards the damaged stored page.
-            stored.verify(digest, bytes.remaining());
+        List<PageDigest> hashed = (changed.size() < MIN_PARALLEL_PAGES ? changed.stream() : changed.parallelStream()).map(i -> PageDigest.of(batchPage(i))).toList();
+        for (int i = 0; i < changed.size(); i++) {
+            int page = firstPage + changed.get(i);
+            ByteBuffer bytes = batchPage(changed.get(i));
+            PageDigest digest = hashed.get(i);
+            if (page < previous.count() && digest.equals(previous.digest(page))) {
+                // Equal digests with different bytes: the check discards the damaged stored page.
+                stored.verify(digest, bytes.remaining());
+            }
+            store.add(digest, bytes);
+            digest.write(digests, page * PageDigest.BYTES);
         }
-        store.add(digest, bytes);
-        return digest;
+    }
+
+    private ByteBuffer batchPage(int index) {
+        int start = index * PageDigest.PAGE_BYTES;
+        return batch.slice(start, Math.min(PageDigest.PAGE_BYTES, batch.position() - start));
+    }
+
+    private boolean isUnchanged(ByteBuffer bytes, int page, PageDigests previous) throws IOException {
+        if (page >= previous.count() || previous.length(page) != bytes.remaining()) {
+            return false;
+        }
+        Optional<ByteBuffer> old = stored.read(previous.digest(page), bytes.remaining());
+        return old.isPresent() && old.get().mismatch(bytes) < 0;
     }
 
     @Override
