@@ -28,6 +28,8 @@ import java.util.Optional;
 /** A volume with its generation store, and a receiver with a store on the same disk, over TLS. */
 final class ReplicationPair implements AutoCloseable {
     static final ClusterName MEMBER = new ClusterName("fra");
+
+    @SuppressWarnings("TimeInStaticInitializer") // The certificate lasts ten years.
     static final PeerTls TLS = PeerAuthority.create(Instant.now()).issue(MEMBER).tls();
 
     private static final GroupName GROUP = GroupName.parse("bench/db/data");

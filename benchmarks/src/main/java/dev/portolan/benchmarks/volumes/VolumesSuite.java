@@ -1,7 +1,7 @@
 package dev.portolan.benchmarks.volumes;
 
-import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.BenchmarkSuite;
+import dev.portolan.benchmarks.BenchmarkTool;
 import dev.portolan.benchmarks.ChildProcess;
 import dev.portolan.benchmarks.ResultRow;
 import dev.portolan.benchmarks.ScratchDirectory;
@@ -214,6 +214,7 @@ public final class VolumesSuite implements BenchmarkSuite {
         return changedBytes;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // All patterns are literals.
     private static String format(String pattern, Object... values) {
         return String.format(Locale.ROOT, pattern, values);
     }

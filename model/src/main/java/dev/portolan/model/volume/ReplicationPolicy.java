@@ -1,5 +1,6 @@
 package dev.portolan.model.volume;
 
+import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 
 import java.time.Duration;
@@ -24,6 +25,8 @@ public record ReplicationPolicy(String name, Spec spec) {
      * @param spreadBy the failure domain that the primary and the copies must not share: {@code
      *     region}, {@code provider} or {@code cluster}
      * @param storageClassMap maps the source's storage classes to the copy's, if they differ
+     * @param bandwidthLimit the bytes per second that each group may send to each copy, such as
+     *     {@code 50Mi}
      */
     public record Spec(
             String rpo,
@@ -31,7 +34,9 @@ public record ReplicationPolicy(String name, Spec spec) {
             String spreadBy,
             Fencing fencing,
             AutoFailover autoFailover,
-            Map<String, String> storageClassMap) {
+            Map<String, String> storageClassMap,
+            Retention retention,
+            Optional<String> bandwidthLimit) {
         public Spec {
             rpo = rpo == null ? "5m" : rpo;
             DurationParser.parse(rpo);
@@ -47,6 +52,17 @@ public record ReplicationPolicy(String name, Spec spec) {
                             ? new AutoFailover(false, "10m", Optional.empty())
                             : autoFailover;
             storageClassMap = storageClassMap == null ? Map.of() : Map.copyOf(storageClassMap);
+            retention = retention == null ? Retention.DEFAULT : retention;
+            bandwidthLimit = bandwidthLimit == null ? Optional.empty() : bandwidthLimit;
+            if (bandwidthLimit.filter(limit -> Bytes.parse(limit).value() < 1024).isPresent()) {
+                throw new IllegalArgumentException(
+                        "bandwidthLimit must be at least 1Ki, but is " + bandwidthLimit.get());
+            }
+        }
+
+        public MoverSettings moverSettings() {
+            return new MoverSettings(
+                    retention, bandwidthLimit.map(limit -> Bytes.parse(limit).value()).orElse(0L));
         }
 
         public Duration rpoDuration() {

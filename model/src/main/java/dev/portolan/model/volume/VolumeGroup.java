@@ -71,7 +71,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             Optional<ClusterName> primary,
             List<ClaimStorage> storage,
             Optional<LeaseTerms> lease,
-            List<Epoch> discardDivergences) {
+            List<Epoch> discardDivergences,
+            MoverSettings mover) {
         public Spec {
             claims = Json.listOrEmpty(claims);
             claims.forEach(VolumeGroup::requireClaimName);
@@ -80,6 +81,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
             primary = primary == null ? Optional.empty() : primary;
             storage = Json.listOrEmpty(storage);
             discardDivergences = Json.listOrEmpty(discardDivergences);
+            mover = mover == null ? MoverSettings.DEFAULT : mover;
             lease = lease == null ? Optional.empty() : lease;
         }
 
@@ -98,7 +100,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     Optional.empty(),
                     List.of(),
                     Optional.empty(),
-                    List.of());
+                    List.of(),
+                    MoverSettings.DEFAULT);
         }
 
         public Spec withTerm(Term newTerm) {
@@ -115,7 +118,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     primary,
                     storage,
                     lease,
-                    discardDivergences);
+                    discardDivergences,
+                    mover);
         }
 
         public Spec withPrimary(Optional<ClusterName> newPrimary) {
@@ -132,7 +136,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     newPrimary,
                     storage,
                     lease,
-                    discardDivergences);
+                    discardDivergences,
+                    mover);
         }
 
         public Spec withLease(Optional<LeaseTerms> newLease, long newRenewed) {
@@ -149,7 +154,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
                     primary,
                     storage,
                     newLease,
-                    discardDivergences);
+                    discardDivergences,
+                    mover);
         }
     }
 

@@ -60,6 +60,11 @@ final class GenerationReplicator {
         sender = new GenerationSender(self, options.tls());
     }
 
+    /** Limits the transfer to each target. Zero removes the limit. */
+    void limitBandwidth(long bytesPerSecond) {
+        sender.limitBandwidth(bytesPerSecond);
+    }
+
     /**
      * Starts a transfer to every idle target that lacks the newest generation of {@code epoch}, the
      * primary's current fencing token. Generations of earlier epochs are not sent.

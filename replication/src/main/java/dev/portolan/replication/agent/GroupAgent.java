@@ -105,6 +105,8 @@ final class GroupAgent {
     void setDesired(VolumeGroup newest) {
         Epoch epochSeen = ledger.get().epochSeen();
         if (newest.spec().epoch().compareTo(epochSeen) >= 0) {
+            generations.store().retain(newest.spec().mover().retention());
+            replicator.limitBandwidth(newest.spec().mover().bytesPerSecond());
             desired = Optional.of(newest);
             leaseRenewer.observe(newest.spec());
         } else if (!lastRejectedEpoch.equals(newest.spec().epoch())) {

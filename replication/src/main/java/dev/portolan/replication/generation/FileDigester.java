@@ -1,7 +1,5 @@
 package dev.portolan.replication.generation;
 
-import java.util.List;
-import java.util.ArrayList;
 import dev.portolan.replication.linux.OpenFile;
 import dev.portolan.replication.pages.PageDigest;
 import dev.portolan.replication.pages.PageReader;
@@ -9,6 +7,8 @@ import dev.portolan.replication.pages.PageStore;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -63,7 +63,8 @@ final class FileDigester implements AutoCloseable {
                 size, digests.limit((int) PageDigests.pageCount(size) * PageDigest.BYTES));
     }
 
-    private void digestBatch(int firstPage, PageDigests previous, ByteBuffer digests) throws IOException {
+    private void digestBatch(int firstPage, PageDigests previous, ByteBuffer digests)
+            throws IOException {
         List<Integer> changed = new ArrayList<>();
         for (int i = 0; i < PageDigests.pageCount(batch.position()); i++) {
             if (isUnchanged(batchPage(i), firstPage + i, previous)) {
@@ -72,7 +73,10 @@ final class FileDigester implements AutoCloseable {
                 changed.add(i);
             }
         }
-        List<PageDigest> hashed = (changed.size() < MIN_PARALLEL_PAGES ? changed.stream() : changed.parallelStream()).map(i -> PageDigest.of(batchPage(i))).toList();
+        List<PageDigest> hashed =
+                (changed.size() < MIN_PARALLEL_PAGES ? changed.stream() : changed.parallelStream())
+                        .map(i -> PageDigest.of(batchPage(i)))
+                        .toList();
         for (int i = 0; i < changed.size(); i++) {
             int page = firstPage + changed.get(i);
             ByteBuffer bytes = batchPage(changed.get(i));
@@ -91,7 +95,8 @@ final class FileDigester implements AutoCloseable {
         return batch.slice(start, Math.min(PageDigest.PAGE_BYTES, batch.position() - start));
     }
 
-    private boolean isUnchanged(ByteBuffer bytes, int page, PageDigests previous) throws IOException {
+    private boolean isUnchanged(ByteBuffer bytes, int page, PageDigests previous)
+            throws IOException {
         if (page >= previous.count() || previous.length(page) != bytes.remaining()) {
             return false;
         }

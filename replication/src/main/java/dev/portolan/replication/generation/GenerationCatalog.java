@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.Retention;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,12 +13,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +41,8 @@ final class GenerationCatalog {
     private final TreeMap<GenerationId, GenerationManifest> complete = new TreeMap<>();
     private final Map<GenerationId, Integer> pinCounts = new HashMap<>();
     private final Map<ClusterName, GenerationId> transferBases = new HashMap<>();
-    private int retainedCount = GenerationStore.RETAINED_GENERATIONS;
+
+    private volatile Retention retention = Retention.DEFAULT;
 
     GenerationCatalog(GroupName group, Path root) {
         this.group = group;
@@ -111,8 +115,8 @@ final class GenerationCatalog {
         transferBases.put(peer, id);
     }
 
-    synchronized void retain(int count) {
-        retainedCount = count;
+    void retain(Retention newRetention) {
+        retention = newRetention;
     }
 
     /** Durably adds a generation whose manifest file and pages are synced, and prunes old ones. */
@@ -122,9 +126,12 @@ final class GenerationCatalog {
         DurableFileOps.sync(root);
         complete.put(manifest.id(), manifest);
         transferBases.values().removeIf(id -> id.epoch().compareTo(manifest.id().epoch()) < 0);
+        List<GenerationManifest> all = all();
+        BitSet kept = retention.select(all.stream().map(GenerationManifest::snapshotTime).toList());
         List<GenerationId> surplus =
-                complete.descendingKeySet().stream()
-                        .skip(retainedCount)
+                IntStream.range(0, all.size())
+                        .filter(i -> !kept.get(i))
+                        .mapToObj(i -> all.get(i).id())
                         .filter(id ->
                                 !pinCounts.containsKey(id) && !transferBases.containsValue(id))
                         .toList();

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.Retention;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.pages.PageReader;
 import dev.portolan.replication.pages.PageStore;
@@ -33,9 +34,6 @@ import java.util.concurrent.atomic.AtomicReference;
  * on a platform thread. Throws {@link ReplicationException} on I/O errors.
  */
 public final class GenerationStore {
-    /** The number of generations that pruning retains, unless {@link #retain} sets another. */
-    public static final int RETAINED_GENERATIONS = 2;
-
     /** Each file is read again after this many snapshots, whatever its stamp says. */
     private static final int STAMP_LIFETIME_SNAPSHOTS = 1000;
 
@@ -80,12 +78,9 @@ public final class GenerationStore {
         return group;
     }
 
-    /** Sets the number of newest generations that later commits retain. */
-    public void retain(int generations) {
-        if (generations < 1) {
-            throw new IllegalArgumentException("cannot retain " + generations + " generations");
-        }
-        catalog.retain(generations);
+    /** Sets the generations that later commits retain. It is not persisted. */
+    public void retain(Retention retention) {
+        catalog.retain(retention);
     }
 
     /** Returns the complete generations, newest first. */

@@ -138,7 +138,8 @@ final class VolumeGroupSpecs {
                 Optional.of(grant.primary()),
                 storageOn(member),
                 terms.filter(_ -> role == Role.Primary),
-                context.application().spec().discardDivergences());
+                context.application().spec().discardDivergences(),
+                context.policy().moverSettings());
     }
 
     /**

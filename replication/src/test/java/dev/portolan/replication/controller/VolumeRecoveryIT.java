@@ -76,6 +76,25 @@ class VolumeRecoveryIT {
     }
 
     @Test
+    void aReplicaRetainsAsManyGenerationsAsThePolicySays() throws Exception {
+        try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon");
+                WriterPod _ = new WriterPod(federation, "fra")) {
+            federation.protect("fra", "fra");
+            Path store = federation.dataDirectory("lon").resolve("shop_orders_data");
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> {
+                        try (Stream<Path> files = Files.list(store)) {
+                            return files.filter(file -> file.toString().endsWith(".manifest"))
+                                                    .count()
+                                            == 3
+                                    && !Files.exists(store.resolve("e1-g1.manifest"));
+                        }
+                    });
+        }
+    }
+
+    @Test
     void failoverCompletesAcrossLeaderChanges() throws Exception {
         try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon", "ams");
                 WriterPod fra = new WriterPod(federation, "fra")) {

@@ -169,6 +169,7 @@ public final class ReplicationTestbed implements AutoCloseable {
                 """
                 {"metadata": {"name": "tight"},
                  "spec": {"rpo": "3s", "replicas": 1, "spreadBy": "region",
+                  "retention": {"latest": 3}, "bandwidthLimit": "10Mi",
                   "fencing": {"leaseTtl": "2s"},
                   "autoFailover": {"enabled": true, "after": "1s"}}}
                 """);

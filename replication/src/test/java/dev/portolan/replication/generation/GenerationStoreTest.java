@@ -10,6 +10,8 @@ import static dev.portolan.replication.generation.StoreFixture.randomBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.model.volume.Retention;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,7 +73,7 @@ class GenerationStoreTest {
 
     @Test
     void retainsTheConfiguredNumberAndFreesTheRest() throws IOException {
-        fixture.store.retain(3);
+        fixture.store.retain(new Retention(3, 0, 0));
         Files.write(fixture.volume.resolve("cold"), randomBytes(MIB / 8, 0));
         for (int i = 1; i <= 70; i++) {
             write(i);

@@ -115,8 +115,8 @@ class VolumeFidelityIT {
         System.arraycopy(HexFormat.of().parseHex("7c01812c"), 0, content, 64, 4);
         Files.write(fixture.volume.resolve("db"), content);
         fixture.snapshot();
-        content[4] += 5;
-        content[68] -= 5;
+        content[4] = (byte) (content[4] + 5);
+        content[68] = (byte) (content[68] - 5);
         Files.write(fixture.volume.resolve("db"), content);
         assertComesBackTwice("true");
     }

@@ -55,7 +55,10 @@ import java.util.concurrent.TimeUnit;
 class GenerationTransferIT {
     private static final ClusterName SENDER = new ClusterName("fra");
     private static final ClusterName RECEIVER = new ClusterName("ams");
+
+    @SuppressWarnings("TimeInStaticInitializer") // The certificates last ten years.
     private static final PeerAuthority AUTHORITY = PeerAuthority.create(Instant.now());
+
     private static final PeerTls TLS = AUTHORITY.issue(SENDER).tls();
 
     @TempDir Path root;

@@ -10,6 +10,7 @@ import dev.portolan.model.fixture.MemberClusterFixture;
 import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.Retention;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.ReplicationOptions;
 
@@ -194,7 +195,15 @@ class ReplicationPlannerTest {
     }
 
     private static ReplicationPolicy.Spec spec(int replicas, String spreadBy) {
-        return new ReplicationPolicy.Spec("5m", replicas, spreadBy, null, null, Map.of());
+        return new ReplicationPolicy.Spec(
+                "5m",
+                replicas,
+                spreadBy,
+                null,
+                null,
+                Map.of(),
+                Retention.DEFAULT,
+                Optional.empty());
     }
 
     /**

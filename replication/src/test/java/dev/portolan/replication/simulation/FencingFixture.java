@@ -13,6 +13,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.Retention;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -72,7 +73,9 @@ final class FencingFixture {
                         "cluster",
                         new ReplicationPolicy.Fencing(leaseSeconds + "s"),
                         new ReplicationPolicy.AutoFailover(true, "1s", Optional.empty()),
-                        Map.of()));
+                        Map.of(),
+                        Retention.DEFAULT,
+                        Optional.empty()));
     }
 
     /**

@@ -45,6 +45,14 @@ spec:
                     enabled: {type: boolean, default: false, description: Whether failover is automatic.}
                     after: {$ref: dev.portolan.Duration, default: 10m, description: The time for which the primary's cluster must have been lost.}
                     maxLag: {$ref: dev.portolan.Duration, description: The maximum lag of a copy that may be promoted automatically.}
+                retention:
+                  type: object
+                  description: The generations that each member keeps. One is kept if any of the rules selects it.
+                  properties:
+                    latest: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 2, description: The number of newest generations.}
+                    hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of hours whose last generation is kept.}
+                    daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of days in UTC whose last generation is kept.}
+                bandwidthLimit: {type: string, pattern: '^[1-9][0-9]{0,5}(Ki|Mi|Gi|M|G)$', description: "The bytes per second that each volume group may send to each copy, such as 50Mi. Unlimited if absent."}
                 storageClassMap:
                   type: object
                   description: Maps the source's storage classes to the copy's, if they differ.

@@ -57,6 +57,18 @@ spec:
                       port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The agent's port.}
                 intervalSeconds: {type: integer, format: int64, minimum: 0, description: The interval between snapshots.}
                 discardDivergences: {type: array, maxItems: 256, items: {type: integer, format: int64, minimum: 0}, description: The epochs whose unreplicated writes the agent deletes.}
+                mover:
+                  type: object
+                  description: The settings for storing and sending generations, from the ReplicationPolicy.
+                  properties:
+                    retention:
+                      type: object
+                      description: The generations that each member keeps. One is kept if any of the rules selects it.
+                      properties:
+                        latest: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 2, description: The number of newest generations.}
+                        hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of hours whose last generation is kept.}
+                        daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of days in UTC whose last generation is kept.}
+                    bytesPerSecond: {type: integer, format: int64, minimum: 0, description: The limit for the transfers to each replica; zero for none.}
                 renewed: {type: integer, format: int64, minimum: 0, description: The control cluster's vote. It repeats the latest status.lease.request that it granted.}
                 lease:
                   type: object

@@ -1,0 +1,33 @@
+package dev.portolan.model.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+class RetentionTest {
+    private static final List<Instant> TIMES =
+            Stream.of(
+                            "03T10:30",
+                            "03T10:20",
+                            "03T10:10",
+                            "03T09:50",
+                            "03T09:40",
+                            "03T02:00",
+                            "01T23:00",
+                            "01T22:00")
+                    .map(time -> Instant.parse("2026-01-" + time + ":00Z"))
+                    .toList();
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"0|0|0|{0, 1}", "1|3|0|{0, 3, 5}", "1|0|7|{0, 6}", "3|2|2|{0, 1, 2, 3, 6}"})
+    void keepsTheNewestAndTheLastOfEachHourAndDay(int latest, int hourly, int daily, String kept) {
+        assertThat(new Retention(latest, hourly, daily).select(TIMES)).hasToString(kept);
+    }
+}
