@@ -21,6 +21,9 @@ final class WriteHistory {
     private final Map<Long, ClusterName> writers = new HashMap<>();
     private final Map<Long, Grant> grants = new HashMap<>();
 
+    /** After a restore, the log fills its missing epochs with the newest primary. */
+    private final Map<Long, List<ClusterName>> grantees = new HashMap<>();
+
     /** For each epoch, the initial volume content followed by that epoch's writes. */
     private final Map<Long, List<Integer>> contentByEpoch = new HashMap<>();
 
@@ -34,6 +37,8 @@ final class WriteHistory {
 
     void recordGrant(Grant grant) {
         grants.put(grant.epoch().value(), grant);
+        grantees.computeIfAbsent(grant.epoch().value(), _ -> new ArrayList<>())
+                .add(grant.primary());
     }
 
     void recordWrite(long nowMillis, ClusterName member, long epoch, int value) {
@@ -48,7 +53,7 @@ final class WriteHistory {
         if (!writer.equals(member)) {
             addViolation(nowMillis, member + " wrote in epoch " + epoch + ", and so did " + writer);
         }
-        if (!grants.containsKey(epoch) || !grants.get(epoch).primary().equals(member)) {
+        if (!grantees.getOrDefault(epoch, List.of()).contains(member)) {
             addViolation(nowMillis, member + " wrote without the grant of epoch " + epoch);
         }
         contentByEpoch.computeIfAbsent(epoch, key -> new ArrayList<>()).add(value);
