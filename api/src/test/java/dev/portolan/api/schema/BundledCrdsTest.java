@@ -24,6 +24,7 @@ import dev.portolan.model.service.ZoneDelegation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +71,7 @@ class BundledCrdsTest {
                 Arguments.of("protectedapplications", "spec", ProtectedApplication.Spec.class),
                 Arguments.of("protectedapplications", "status", ProtectedApplication.Status.class),
                 Arguments.of("volumegroups", "spec", VolumeGroup.Spec.class),
-                Arguments.of("volumegroups", "status", VolumeGroup.Status.class));
+                Arguments.of("volumegroups", "status", VolumeGroupStatus.class));
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.MemberVolumeApi;
 import dev.portolan.replication.node.NodeApi;
@@ -95,10 +96,10 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
 
     @Override
     public boolean updateStatus(
-            GroupName group, Function<VolumeGroup, Optional<VolumeGroup.Status>> change) {
+            GroupName group, Function<VolumeGroup, Optional<VolumeGroupStatus>> change) {
         for (int attempt = 1; ; attempt++) {
             Optional<Document> current = read(path(group));
-            Optional<VolumeGroup.Status> status =
+            Optional<VolumeGroupStatus> status =
                     current.map(KubernetesVolumeApi::parse).flatMap(change);
             if (status.isEmpty()) {
                 return false;

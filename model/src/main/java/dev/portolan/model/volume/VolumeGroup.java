@@ -8,7 +8,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,7 @@ import java.util.regex.Pattern;
  * <p>One member, the primary, writes the volumes and sends numbered snapshots (generations) to the
  * others. The epoch is a fencing token that increases with each grant of the primary role.
  */
-public record VolumeGroup(Namespace namespace, String name, Spec spec, Status status) {
+public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGroupStatus status) {
     public static final String KIND = "VolumeGroup";
 
     /** The kind as {@code MemberCluster.status.apis} lists it. */
@@ -187,199 +186,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     }
 
     /**
-     * The state that the agent reports.
-     *
-     * @param epochSeen the highest epoch that the agent has persisted; it rejects lower ones
-     * @param writable whether the agent currently allows writes
-     * @param generation the number of the latest complete snapshot in this member
-     * @param cutTime the time at which the primary took that snapshot
-     * @param sent on a primary, the latest generation that each target has acknowledged
-     * @param receiverPort the port on which the agent receives snapshots
-     * @param message the reason why the agent cannot perform its role; otherwise empty
-     * @param generationEpoch the epoch in which that snapshot was taken
-     * @param stepDown present once a demoted primary has stopped writing
-     * @param witnessPort the port on which the agent votes on the primary's lease
-     * @param divergences the unreplicated writes that this member kept when it lost the primary
-     *     role
-     */
-    public record Status(
-            Epoch epochSeen,
-            boolean writable,
-            Generation generation,
-            Optional<Instant> cutTime,
-            boolean verified,
-            List<TargetProgress> sent,
-            int receiverPort,
-            String message,
-            Epoch generationEpoch,
-            Optional<StepDown> stepDown,
-            int witnessPort,
-            LeaseStatus lease,
-            Host host,
-            List<Divergence> divergences) {
-        public static final Status EMPTY =
-                new Status(
-                        Epoch.NONE,
-                        false,
-                        Generation.NONE,
-                        Optional.empty(),
-                        false,
-                        List.of(),
-                        0,
-                        "",
-                        Epoch.NONE,
-                        Optional.empty(),
-                        0,
-                        LeaseStatus.NONE,
-                        Host.NONE,
-                        List.of());
-
-        public Status {
-            epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
-            generation = generation == null ? Generation.NONE : generation;
-            cutTime = cutTime == null ? Optional.empty() : cutTime;
-            sent = Json.listOrEmpty(sent);
-            divergences = Json.listOrEmpty(divergences);
-            message = message == null ? "" : message;
-            generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
-            stepDown = stepDown == null ? Optional.empty() : stepDown;
-            lease = lease == null ? LeaseStatus.NONE : lease;
-            host = host == null ? Host.NONE : host;
-        }
-
-        public Status withFencing(
-                Epoch newEpochSeen, boolean newWritable, Optional<StepDown> newStepDown) {
-            return new Status(
-                    newEpochSeen,
-                    newWritable,
-                    generation,
-                    cutTime,
-                    verified,
-                    sent,
-                    receiverPort,
-                    message,
-                    generationEpoch,
-                    newStepDown,
-                    witnessPort,
-                    lease,
-                    host,
-                    divergences);
-        }
-
-        public Status withGeneration(
-                Epoch newGenerationEpoch,
-                Generation newGeneration,
-                Optional<Instant> newCutTime,
-                boolean newVerified) {
-            return new Status(
-                    epochSeen,
-                    writable,
-                    newGeneration,
-                    newCutTime,
-                    newVerified,
-                    sent,
-                    receiverPort,
-                    message,
-                    newGenerationEpoch,
-                    stepDown,
-                    witnessPort,
-                    lease,
-                    host,
-                    divergences);
-        }
-
-        public Status withTransfers(int newReceiverPort, List<TargetProgress> newSent) {
-            return new Status(
-                    epochSeen,
-                    writable,
-                    generation,
-                    cutTime,
-                    verified,
-                    newSent,
-                    newReceiverPort,
-                    message,
-                    generationEpoch,
-                    stepDown,
-                    witnessPort,
-                    lease,
-                    host,
-                    divergences);
-        }
-
-        public Status withMessage(String newMessage) {
-            return new Status(
-                    epochSeen,
-                    writable,
-                    generation,
-                    cutTime,
-                    verified,
-                    sent,
-                    receiverPort,
-                    newMessage,
-                    generationEpoch,
-                    stepDown,
-                    witnessPort,
-                    lease,
-                    host,
-                    divergences);
-        }
-
-        public Status withWitnessPort(int newWitnessPort) {
-            return new Status(
-                    epochSeen,
-                    writable,
-                    generation,
-                    cutTime,
-                    verified,
-                    sent,
-                    receiverPort,
-                    message,
-                    generationEpoch,
-                    stepDown,
-                    newWitnessPort,
-                    lease,
-                    host,
-                    divergences);
-        }
-
-        public Status withLease(LeaseStatus newLease) {
-            return new Status(
-                    epochSeen,
-                    writable,
-                    generation,
-                    cutTime,
-                    verified,
-                    sent,
-                    receiverPort,
-                    message,
-                    generationEpoch,
-                    stepDown,
-                    witnessPort,
-                    newLease,
-                    host,
-                    divergences);
-        }
-
-        public Status withHost(Host newHost) {
-            return new Status(
-                    epochSeen,
-                    writable,
-                    generation,
-                    cutTime,
-                    verified,
-                    sent,
-                    receiverPort,
-                    message,
-                    generationEpoch,
-                    stepDown,
-                    witnessPort,
-                    lease,
-                    newHost,
-                    divergences);
-        }
-    }
-
-    /**
      * A primary's report on its lease.
      *
      * @param version the version of the terms in use; the agent never uses a lower one again
@@ -388,82 +194,6 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
      */
     public record LeaseStatus(long version, long seconds, long request) {
         public static final LeaseStatus NONE = new LeaseStatus(0, 0, 0);
-    }
-
-    /**
-     * The node that owns the group in this member.
-     *
-     * @param address the address at which peers reach the agent; if empty, they use the member's
-     *     gateway or the host of its API server
-     * @param awaitingPod whether a new primary needs the workload's pod to mount the claims before
-     *     it can restore them
-     * @param unguarded the reason why the fence does not cover some pod that uses the claims;
-     *     otherwise empty
-     * @param writer the epoch in which this member last wrote the volumes
-     * @param usedGenerations the highest number that an earlier host may have given to a snapshot
-     */
-    public record Host(
-            String node,
-            String address,
-            boolean awaitingPod,
-            String unguarded,
-            Epoch writer,
-            Generation usedGenerations,
-            Optional<HostRequest> request) {
-        public static final Host NONE = of("", "", false, "", Epoch.NONE);
-
-        public Host {
-            node = node == null ? "" : node;
-            address = address == null ? "" : address;
-            unguarded = unguarded == null ? "" : unguarded;
-            writer = writer == null ? Epoch.NONE : writer;
-            usedGenerations = usedGenerations == null ? Generation.NONE : usedGenerations;
-            request = request == null ? Optional.empty() : request;
-        }
-
-        /** Returns what a host reports about itself. */
-        public static Host of(
-                String node, String address, boolean awaitingPod, String unguarded, Epoch writer) {
-            return new Host(
-                    node,
-                    address,
-                    awaitingPod,
-                    unguarded,
-                    writer,
-                    Generation.NONE,
-                    Optional.empty());
-        }
-
-        /** Returns this report together with what other nodes have written to the stored one. */
-        public Host mergedWith(Host stored) {
-            return new Host(
-                    node,
-                    address,
-                    awaitingPod,
-                    unguarded.isEmpty()
-                            ? stored.request().map(HostRequest::unguarded).orElse("")
-                            : unguarded,
-                    writer,
-                    stored.usedGenerations(),
-                    stored.request());
-        }
-
-        public Host withRequest(Optional<HostRequest> newRequest) {
-            return new Host(
-                    node, address, awaitingPod, unguarded, writer, usedGenerations, newRequest);
-        }
-    }
-
-    /**
-     * A node's request to become the host, because pods that use the claims run there.
-     *
-     * @param port the port on which its agent receives snapshots
-     * @param unguarded the reason why the fence does not cover one of those pods; otherwise empty
-     */
-    public record HostRequest(String node, String address, int port, String unguarded) {
-        public HostRequest {
-            unguarded = unguarded == null ? "" : unguarded;
-        }
     }
 
     /**
@@ -511,8 +241,10 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
      * @throws dev.portolan.model.resource.DocumentException if a field is invalid
      */
     public static VolumeGroup read(Document document) {
-        Status status =
-                document.has("status") ? document.read(Status.class, "status") : Status.EMPTY;
+        VolumeGroupStatus status =
+                document.has("status")
+                        ? document.read(VolumeGroupStatus.class, "status")
+                        : VolumeGroupStatus.EMPTY;
         return new VolumeGroup(
                 document.namespace(), document.name(), document.read(Spec.class, "spec"), status);
     }

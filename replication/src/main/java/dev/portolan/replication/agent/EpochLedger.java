@@ -7,6 +7,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
 
 import java.util.Comparator;
@@ -68,7 +69,7 @@ public record EpochLedger(
      *     replace it
      */
     static EpochLedger adopt(VolumeGroup group) {
-        VolumeGroup.Status status = group.status();
+        VolumeGroupStatus status = group.status();
         VolumeGroup.Spec spec = group.spec();
         if (spec.lease()
                 .filter(offered -> offered.version() < status.lease().version())

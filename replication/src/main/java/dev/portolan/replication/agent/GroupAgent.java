@@ -5,6 +5,7 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.DivergenceDirectories;
 import dev.portolan.replication.generation.GenerationManifest;
@@ -279,11 +280,11 @@ final class GroupAgent {
         }
     }
 
-    VolumeGroup.Status status(int receiverPort) {
+    VolumeGroupStatus status(int receiverPort) {
         EpochLedger current = ledger.get();
         Optional<GenerationManifest> newest = generations.newest();
         Optional<String> denial = current.isWriter() ? gate.denialReason() : Optional.empty();
-        return new VolumeGroup.Status(
+        return new VolumeGroupStatus(
                 current.epochSeen(),
                 current.isWriter() && denial.isEmpty(),
                 newest.map(manifest -> manifest.id().number()).orElse(Generation.NONE),

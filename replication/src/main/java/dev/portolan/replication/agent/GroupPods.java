@@ -2,6 +2,7 @@ package dev.portolan.replication.agent;
 
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.replication.generation.WritePause;
 
 import java.util.Optional;
@@ -133,12 +134,12 @@ final class GroupPods {
     }
 
     /** Returns this node's part of the status. */
-    VolumeGroup.Host report(EpochLedger ledger, boolean writable) {
+    VolumeGroupHost report(EpochLedger ledger, boolean writable) {
         boolean awaitingPod = !writable && awaitedIn.equals(Optional.of(ledger.epochSeen()));
         PodFence.Pods pods = fence.inspect(claims());
         boolean runsWithoutRole =
                 !ledger.isWriter() && pods.running() && pods.unguarded().isEmpty();
-        return VolumeGroup.Host.of(
+        return VolumeGroupHost.of(
                 ports.node().name(),
                 ports.node().address(),
                 awaitingPod,

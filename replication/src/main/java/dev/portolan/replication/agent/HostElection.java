@@ -2,9 +2,9 @@ package dev.portolan.replication.agent;
 
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
-import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.model.volume.VolumeGroup.Host;
-import dev.portolan.model.volume.VolumeGroup.HostRequest;
+import dev.portolan.model.volume.HostRequest;
+import dev.portolan.model.volume.VolumeGroupHost;
+import dev.portolan.model.volume.VolumeGroupStatus;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -29,13 +29,13 @@ final class HostElection {
      * @param hasPods whether pods on this node use the group's claims
      * @param hostDownSince the time since which the host's node has not been Ready
      */
-    static Optional<VolumeGroup.Status> decide(
-            VolumeGroup.Status status,
+    static Optional<VolumeGroupStatus> decide(
+            VolumeGroupStatus status,
             HostRequest self,
             boolean hasPods,
             Optional<Instant> hostDownSince,
             Instant now) {
-        Host host = status.host();
+        VolumeGroupHost host = status.host();
         if (host.node().isEmpty()) {
             return Optional.of(moved(status, self, Generation.NONE));
         }
@@ -58,7 +58,7 @@ final class HostElection {
      * administrator has given it up. Any other host gets time to return, because it may hold the
      * only replica.
      */
-    private static boolean mayTakeOver(Host host, Instant downSince, Instant now) {
+    private static boolean mayTakeOver(VolumeGroupHost host, Instant downSince, Instant now) {
         return host.writer().equals(Epoch.NONE)
                 ? downSince.plus(ABANDON_AFTER).isBefore(now)
                 : downSince.equals(MemberVolumeApi.NODE_GONE);
@@ -69,16 +69,16 @@ final class HostElection {
      *
      * @param usedGenerations the highest number that the old host may have given to a snapshot
      */
-    static VolumeGroup.Status moved(
-            VolumeGroup.Status status, HostRequest to, Generation usedGenerations) {
-        Host host = status.host();
+    static VolumeGroupStatus moved(
+            VolumeGroupStatus status, HostRequest to, Generation usedGenerations) {
+        VolumeGroupHost host = status.host();
         Generation used =
                 usedGenerations.compareTo(host.usedGenerations()) > 0
                         ? usedGenerations
                         : host.usedGenerations();
         return status.withFencing(status.epochSeen(), false, status.stepDown())
                 .withHost(
-                        new Host(
+                        new VolumeGroupHost(
                                 to.node(),
                                 to.address(),
                                 host.awaitingPod(),
@@ -89,7 +89,7 @@ final class HostElection {
     }
 
     /** A lost writer may have sent snapshots that it never reported, at most one per second. */
-    private static Generation highestPossibleGeneration(VolumeGroup.Status status, Instant now) {
+    private static Generation highestPossibleGeneration(VolumeGroupStatus status, Instant now) {
         if (status.host().writer().equals(Epoch.NONE)) {
             return Generation.NONE;
         }

@@ -1,7 +1,9 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.HostRequest;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 
@@ -65,8 +67,8 @@ final class HostedGroup implements AutoCloseable {
                 .filter(group -> group.status().host().node().equals(environment.node()));
     }
 
-    private VolumeGroup.Status statusFor(VolumeGroup stored) {
-        VolumeGroup.Status own =
+    private VolumeGroupStatus statusFor(VolumeGroup stored) {
+        VolumeGroupStatus own =
                 agent.status(environment.receiverPort()).withWitnessPort(environment.witnessPort());
         return own.withHost(own.host().mergedWith(stored.status().host()));
     }
@@ -75,7 +77,7 @@ final class HostedGroup implements AutoCloseable {
      * Sends the newest generation to the node that is to become the host, and returns true once
      * that node has it. A writer needs none, because its volumes are newer.
      */
-    boolean prepareHandover(VolumeGroup.HostRequest next) {
+    boolean prepareHandover(HostRequest next) {
         Optional<GenerationManifest> newest = store.newest();
         if (newest.isEmpty() || agent.ledger().isWriter()) {
             return true;
@@ -95,7 +97,7 @@ final class HostedGroup implements AutoCloseable {
      * Makes another node the host, unless a newer generation has arrived. Call after {@link
      * #close}.
      */
-    void completeHandover(VolumeGroup.HostRequest next) {
+    void completeHandover(HostRequest next) {
         if (prepareHandover(next)) {
             Generation used =
                     store.newest().map(newest -> newest.id().number()).orElse(Generation.NONE);

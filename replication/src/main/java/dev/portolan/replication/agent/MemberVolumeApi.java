@@ -3,6 +3,7 @@ package dev.portolan.replication.agent;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 
 import java.time.Instant;
 import java.util.List;
@@ -33,7 +34,7 @@ public interface MemberVolumeApi {
      * @param change computes the status from the stored object; called again after a conflict
      */
     boolean updateStatus(
-            GroupName group, Function<VolumeGroup, Optional<VolumeGroup.Status>> change);
+            GroupName group, Function<VolumeGroup, Optional<VolumeGroupStatus>> change);
 
     /**
      * Returns the time since which a node is not Ready, or {@link #NODE_GONE}; empty if it is

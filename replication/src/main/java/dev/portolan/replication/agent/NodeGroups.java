@@ -3,8 +3,9 @@ package dev.portolan.replication.agent;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.HostRequest;
 import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.model.volume.VolumeGroup.HostRequest;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.mover.ReceiverPolicy;
@@ -163,7 +164,7 @@ final class NodeGroups implements AutoCloseable {
         }
     }
 
-    private Optional<VolumeGroup.Status> elect(
+    private Optional<VolumeGroupStatus> elect(
             VolumeGroup group, HostRequest self, PodFence.Pods local) {
         String host = group.status().host().node();
         return HostElection.decide(

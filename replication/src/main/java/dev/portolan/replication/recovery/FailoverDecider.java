@@ -7,6 +7,7 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
 import java.time.Duration;
@@ -33,7 +34,7 @@ final class FailoverDecider {
             this(entry.getKey(), entry.getValue());
         }
 
-        VolumeGroup.Status status() {
+        VolumeGroupStatus status() {
             return volumeGroup.status();
         }
     }
@@ -159,7 +160,7 @@ final class FailoverDecider {
                                                 : 1)
                                 .thenComparing(
                                         Candidate::status,
-                                        Comparator.comparing(VolumeGroup.Status::generation)
+                                        Comparator.comparing(VolumeGroupStatus::generation)
                                                 .thenComparing(status ->
                                                         status.cutTime().orElse(Instant.MIN))
                                                 .reversed())

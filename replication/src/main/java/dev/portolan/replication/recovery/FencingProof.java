@@ -5,6 +5,7 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.lease.VolumeLease.Entry;
 
 import java.time.Duration;
@@ -157,7 +158,7 @@ record FencingProof(GroupState state, List<Entry> live) {
                         || terms.primary().equals(state.grant().primary());
         return (staysStopped && hasSeenLaterEpoch(state, terms.primary(), terms))
                 || statusOf(state, terms.primary())
-                        .flatMap(VolumeGroup.Status::stepDown)
+                        .flatMap(VolumeGroupStatus::stepDown)
                         .filter(stepDown -> stepDown.epoch().equals(terms.epoch()))
                         .isPresent();
     }
@@ -203,7 +204,7 @@ record FencingProof(GroupState state, List<Entry> live) {
         return state.context().view().attestedStopped().equals(Optional.of(terms.primary()));
     }
 
-    private static Optional<VolumeGroup.Status> statusOf(GroupState state, ClusterName member) {
+    private static Optional<VolumeGroupStatus> statusOf(GroupState state, ClusterName member) {
         return state.volumeGroupOn(member).map(VolumeGroup::status);
     }
 }

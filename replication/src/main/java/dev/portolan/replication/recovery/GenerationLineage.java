@@ -3,7 +3,7 @@ package dev.portolan.replication.recovery;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
-import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 
 /**
  * Tests whether a snapshot generation belongs to the current history of a volume group. The number
@@ -35,7 +35,7 @@ public final class GenerationLineage {
     /**
      * Returns true if a member's newest generation is verified and belongs to the current history.
      */
-    public static boolean contains(Grant grant, VolumeGroup.Status status) {
+    public static boolean contains(Grant grant, VolumeGroupStatus status) {
         return status.verified() && contains(grant, status.generationEpoch(), status.generation());
     }
 }

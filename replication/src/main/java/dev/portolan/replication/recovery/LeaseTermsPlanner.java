@@ -7,6 +7,7 @@ import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Target;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.lease.VolumeLease.Entry;
 import dev.portolan.replication.view.ApplicationView;
 
@@ -42,7 +43,7 @@ final class LeaseTermsPlanner {
                         replicas,
                         current.map(entry -> entry.terms().witnesses()).orElse(List.of()));
         long seconds = state.context().leaseTtl().toSeconds();
-        Optional<VolumeGroup.Status> status = state.primaryVolumeGroup().map(VolumeGroup::status);
+        Optional<VolumeGroupStatus> status = state.primaryVolumeGroup().map(VolumeGroup::status);
         long reportedVersion = status.map(reported -> reported.lease().version()).orElse(0L);
         if (current.map(Entry::terms)
                 .filter(terms ->

@@ -3,6 +3,7 @@ package dev.portolan.replication.recovery;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ final class SteadyStateDecider {
         effects.addAll(specs.updateSecondaries());
         if (!writable) {
             String detail =
-                    volumeGroup.status().equals(VolumeGroup.Status.EMPTY)
+                    volumeGroup.status().equals(VolumeGroupStatus.EMPTY)
                             ? "the primary's volume agent has not reported a status"
                             : volumeGroup.status().message();
             return state.fenced(

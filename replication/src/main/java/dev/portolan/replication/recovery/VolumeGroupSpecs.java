@@ -11,6 +11,7 @@ import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.model.volume.VolumeGroup.Role;
 import dev.portolan.model.volume.VolumeGroup.Spec;
 import dev.portolan.model.volume.VolumeGroup.Target;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.planner.ReplicationPlanner;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
@@ -184,7 +185,7 @@ final class VolumeGroupSpecs {
      * Returns the host of a member's volume agent: the address that it reports, or else the
      * member's gateway, or else its API server's host.
      */
-    static String receiverAddress(MemberCluster member, VolumeGroup.Status status) {
+    static String receiverAddress(MemberCluster member, VolumeGroupStatus status) {
         if (!status.host().address().isEmpty()) {
             return status.host().address();
         }

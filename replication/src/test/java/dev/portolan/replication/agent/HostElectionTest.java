@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
-import dev.portolan.model.volume.VolumeGroup;
-import dev.portolan.model.volume.VolumeGroup.Host;
-import dev.portolan.model.volume.VolumeGroup.HostRequest;
+import dev.portolan.model.volume.HostRequest;
+import dev.portolan.model.volume.VolumeGroupHost;
+import dev.portolan.model.volume.VolumeGroupStatus;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,7 +77,7 @@ class HostElectionTest {
 
     @Test
     void aTakeoverKeepsTheLedgerAndSkipsTheNumbersThatTheLostWriterMayHaveUsed() {
-        VolumeGroup.Status next =
+        VolumeGroupStatus next =
                 HostElection.decide(
                                 status("a", 3, Optional.empty()),
                                 SELF,
@@ -93,9 +93,9 @@ class HostElectionTest {
         assertThat(next.host().usedGenerations()).isGreaterThan(new Generation(40 + 1_000));
     }
 
-    private static VolumeGroup.Status status(
+    private static VolumeGroupStatus status(
             String host, long writer, Optional<HostRequest> request) {
-        return VolumeGroup.Status.EMPTY
+        return VolumeGroupStatus.EMPTY
                 .withFencing(new Epoch(3), true, Optional.empty())
                 .withGeneration(
                         new Epoch(3),
@@ -103,7 +103,7 @@ class HostElectionTest {
                         Optional.of(NOW.minusSeconds(1_000)),
                         true)
                 .withHost(
-                        new Host(
+                        new VolumeGroupHost(
                                 host,
                                 "10.0.0.1",
                                 false,

@@ -7,6 +7,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.lease.WitnessVote;
 import dev.portolan.replication.mover.TransferHello;
@@ -68,7 +69,7 @@ public final class SimulatedAgent {
     private WriteFence fence;
     private Optional<VolumeGroup.Spec> observedSpec = Optional.empty();
     private Optional<VolumeGroup.Spec> storedSpec = Optional.empty();
-    private VolumeGroup.Status status = VolumeGroup.Status.EMPTY;
+    private VolumeGroupStatus status = VolumeGroupStatus.EMPTY;
     private boolean paused;
     private boolean podsOutliveAgent;
     private boolean apiServerUp = true;
@@ -347,13 +348,13 @@ public final class SimulatedAgent {
         }
     }
 
-    private VolumeGroup.Status buildStatus() {
+    private VolumeGroupStatus buildStatus() {
         Optional<Snapshot> newest =
                 generations.isEmpty()
                         ? Optional.empty()
                         : Optional.of(generations.lastEntry().getValue());
-        VolumeGroup.Status fencing =
-                VolumeGroup.Status.EMPTY
+        VolumeGroupStatus fencing =
+                VolumeGroupStatus.EMPTY
                         .withFencing(ledger().epochSeen(), isWritable(), ledger().stepDown())
                         .withTransfers(7070, List.of())
                         .withWitnessPort(7071)

@@ -6,6 +6,7 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.ClaimMounts;
 import dev.portolan.replication.agent.MemberVolumeApi;
@@ -90,8 +91,8 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
 
     @Override
     public synchronized boolean updateStatus(
-            GroupName group, Function<VolumeGroup, Optional<VolumeGroup.Status>> change) {
-        Optional<VolumeGroup.Status> status = find(group).flatMap(change);
+            GroupName group, Function<VolumeGroup, Optional<VolumeGroupStatus>> change) {
+        Optional<VolumeGroupStatus> status = find(group).flatMap(change);
         status.ifPresent(next ->
                 objects.computeIfPresent(
                         VolumeGroup.objectName(group),

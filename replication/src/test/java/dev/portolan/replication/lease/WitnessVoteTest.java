@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +53,7 @@ class WitnessVoteTest {
                                         List.of(),
                                         new Epoch(specEpoch))
                                 .withPrimary(Optional.of(new ClusterName(primary))),
-                        VolumeGroup.Status.EMPTY.withFencing(
+                        VolumeGroupStatus.EMPTY.withFencing(
                                 new Epoch(epochSeen), false, Optional.empty()));
         return WitnessVote.cast(Optional.of(stored), GROUP, new ClusterName("a"), new Epoch(5));
     }

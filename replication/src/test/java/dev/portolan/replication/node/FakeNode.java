@@ -6,6 +6,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.agent.GroupClaims;
 
 import org.awaitility.Awaitility;
@@ -151,7 +152,7 @@ final class FakeNode implements NodeApi, AutoCloseable {
                                         VolumeGroup.Role.Primary,
                                         group.claims(),
                                         new Epoch(1)),
-                                VolumeGroup.Status.EMPTY))
+                                VolumeGroupStatus.EMPTY))
                 .toList();
     }
 

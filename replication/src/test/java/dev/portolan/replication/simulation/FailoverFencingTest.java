@@ -13,6 +13,8 @@ import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.Role;
+import dev.portolan.model.volume.VolumeGroupHost;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationOptions;
 import dev.portolan.replication.controller.ReplicationReconciler;
 import dev.portolan.replication.lease.VolumeLease;
@@ -56,13 +58,13 @@ class FailoverFencingTest {
     private VolumeLease lease = lease(true, B);
     private VolumeGroup.Spec specOfB =
             VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Secondary, List.of(), FIRST);
-    private VolumeGroup.Status statusOfB =
-            VolumeGroup.Status.EMPTY
+    private VolumeGroupStatus statusOfB =
+            VolumeGroupStatus.EMPTY
                     .withFencing(FIRST, false, Optional.empty())
                     .withGeneration(
                             FIRST, new Generation(5), Optional.of(FencingFixture.START), true);
     private Optional<ClusterName> attested = Optional.empty();
-    private Optional<VolumeGroup.Status> statusOfA = Optional.empty();
+    private Optional<VolumeGroupStatus> statusOfA = Optional.empty();
 
     @Test
     void promotesOneLeaseAfterTheWitnessHasConfirmedTheEpoch() {
@@ -96,7 +98,7 @@ class FailoverFencingTest {
         statusOfA =
                 Optional.of(
                         statusOfB.withHost(
-                                VolumeGroup.Host.of(
+                                VolumeGroupHost.of(
                                         "n1", "", false, "pod debug lacks the gate", FIRST)));
         reconcileAt(1, 2, 20);
         assertUnverified("has not confirmed that it stops every pod");
@@ -151,9 +153,9 @@ class FailoverFencingTest {
         reconcileAt(2, 11, 12);
         assertThat(status.workloadMember()).contains(A);
 
-        statusOfB = statusOfB.withHost(VolumeGroup.Host.of("n1", "", true, "", Epoch.NONE));
+        statusOfB = statusOfB.withHost(VolumeGroupHost.of("n1", "", true, "", Epoch.NONE));
         reconcileAt(13);
-        statusOfB = statusOfB.withHost(VolumeGroup.Host.NONE);
+        statusOfB = statusOfB.withHost(VolumeGroupHost.NONE);
         reconcileAt(14);
         assertThat(status.primary()).contains(A);
         assertThat(status.workloadMember()).contains(B);
@@ -236,7 +238,7 @@ class FailoverFencingTest {
         }
     }
 
-    private static VolumeGroup volumeGroup(VolumeGroup.Spec spec, VolumeGroup.Status reported) {
+    private static VolumeGroup volumeGroup(VolumeGroup.Spec spec, VolumeGroupStatus reported) {
         return new VolumeGroup(FencingFixture.GROUP.namespace(), "orders-data", spec, reported);
     }
 

@@ -14,6 +14,8 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupHost;
+import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReconcileTime;
@@ -55,8 +57,8 @@ class ProtectionStatusBuilderTest {
                         "orders-default",
                         VolumeGroup.Spec.of(
                                 name, VolumeGroup.Role.Primary, List.of(), CONFIRMED.epoch()),
-                        VolumeGroup.Status.EMPTY.withHost(
-                                VolumeGroup.Host.of(
+                        VolumeGroupStatus.EMPTY.withHost(
+                                VolumeGroupHost.of(
                                         "n1",
                                         "",
                                         false,

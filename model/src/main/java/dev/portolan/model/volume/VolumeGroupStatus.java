@@ -1,0 +1,202 @@
+package dev.portolan.model.volume;
+
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.volume.VolumeGroup.LeaseStatus;
+import dev.portolan.model.volume.VolumeGroup.StepDown;
+import dev.portolan.model.volume.VolumeGroup.TargetProgress;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of a {@link VolumeGroup} that the member's agent reports.
+ *
+ * @param epochSeen the highest epoch that the agent has persisted; it rejects lower ones
+ * @param writable whether the agent currently allows writes
+ * @param generation the number of the latest complete snapshot in this member
+ * @param cutTime the time at which the primary took that snapshot
+ * @param sent on a primary, the latest generation that each target has acknowledged
+ * @param receiverPort the port on which the agent receives snapshots
+ * @param message the reason why the agent cannot perform its role; otherwise empty
+ * @param generationEpoch the epoch in which that snapshot was taken
+ * @param stepDown present once a demoted primary has stopped writing
+ * @param witnessPort the port on which the agent votes on the primary's lease
+ * @param divergences the unreplicated writes that this member kept when it lost the primary role
+ */
+public record VolumeGroupStatus(
+        Epoch epochSeen,
+        boolean writable,
+        Generation generation,
+        Optional<Instant> cutTime,
+        boolean verified,
+        List<TargetProgress> sent,
+        int receiverPort,
+        String message,
+        Epoch generationEpoch,
+        Optional<StepDown> stepDown,
+        int witnessPort,
+        LeaseStatus lease,
+        VolumeGroupHost host,
+        List<Divergence> divergences) {
+    public static final VolumeGroupStatus EMPTY =
+            new VolumeGroupStatus(
+                    Epoch.NONE,
+                    false,
+                    Generation.NONE,
+                    Optional.empty(),
+                    false,
+                    List.of(),
+                    0,
+                    "",
+                    Epoch.NONE,
+                    Optional.empty(),
+                    0,
+                    LeaseStatus.NONE,
+                    VolumeGroupHost.NONE,
+                    List.of());
+
+    public VolumeGroupStatus {
+        epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
+        generation = generation == null ? Generation.NONE : generation;
+        cutTime = cutTime == null ? Optional.empty() : cutTime;
+        sent = Json.listOrEmpty(sent);
+        divergences = Json.listOrEmpty(divergences);
+        message = message == null ? "" : message;
+        generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
+        stepDown = stepDown == null ? Optional.empty() : stepDown;
+        lease = lease == null ? LeaseStatus.NONE : lease;
+        host = host == null ? VolumeGroupHost.NONE : host;
+    }
+
+    public VolumeGroupStatus withFencing(
+            Epoch newEpochSeen, boolean newWritable, Optional<StepDown> newStepDown) {
+        return new VolumeGroupStatus(
+                newEpochSeen,
+                newWritable,
+                generation,
+                cutTime,
+                verified,
+                sent,
+                receiverPort,
+                message,
+                generationEpoch,
+                newStepDown,
+                witnessPort,
+                lease,
+                host,
+                divergences);
+    }
+
+    public VolumeGroupStatus withGeneration(
+            Epoch newGenerationEpoch,
+            Generation newGeneration,
+            Optional<Instant> newCutTime,
+            boolean newVerified) {
+        return new VolumeGroupStatus(
+                epochSeen,
+                writable,
+                newGeneration,
+                newCutTime,
+                newVerified,
+                sent,
+                receiverPort,
+                message,
+                newGenerationEpoch,
+                stepDown,
+                witnessPort,
+                lease,
+                host,
+                divergences);
+    }
+
+    public VolumeGroupStatus withTransfers(int newReceiverPort, List<TargetProgress> newSent) {
+        return new VolumeGroupStatus(
+                epochSeen,
+                writable,
+                generation,
+                cutTime,
+                verified,
+                newSent,
+                newReceiverPort,
+                message,
+                generationEpoch,
+                stepDown,
+                witnessPort,
+                lease,
+                host,
+                divergences);
+    }
+
+    public VolumeGroupStatus withMessage(String newMessage) {
+        return new VolumeGroupStatus(
+                epochSeen,
+                writable,
+                generation,
+                cutTime,
+                verified,
+                sent,
+                receiverPort,
+                newMessage,
+                generationEpoch,
+                stepDown,
+                witnessPort,
+                lease,
+                host,
+                divergences);
+    }
+
+    public VolumeGroupStatus withWitnessPort(int newWitnessPort) {
+        return new VolumeGroupStatus(
+                epochSeen,
+                writable,
+                generation,
+                cutTime,
+                verified,
+                sent,
+                receiverPort,
+                message,
+                generationEpoch,
+                stepDown,
+                newWitnessPort,
+                lease,
+                host,
+                divergences);
+    }
+
+    public VolumeGroupStatus withLease(LeaseStatus newLease) {
+        return new VolumeGroupStatus(
+                epochSeen,
+                writable,
+                generation,
+                cutTime,
+                verified,
+                sent,
+                receiverPort,
+                message,
+                generationEpoch,
+                stepDown,
+                witnessPort,
+                newLease,
+                host,
+                divergences);
+    }
+
+    public VolumeGroupStatus withHost(VolumeGroupHost newHost) {
+        return new VolumeGroupStatus(
+                epochSeen,
+                writable,
+                generation,
+                cutTime,
+                verified,
+                sent,
+                receiverPort,
+                message,
+                generationEpoch,
+                stepDown,
+                witnessPort,
+                lease,
+                newHost,
+                divergences);
+    }
+}
