@@ -10,7 +10,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,7 +103,6 @@ class VolumeFailoverIT {
 
     @Order(4)
     @Test
-    @Tag("long")
     void stopsAsFencingUnverifiedUntilAPersonAttests() {
         String lost = postgres.primary();
         postgres.onPrimary()
