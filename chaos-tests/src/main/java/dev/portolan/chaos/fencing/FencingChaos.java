@@ -37,7 +37,7 @@ public final class FencingChaos implements Callable<Integer> {
             names = "--rounds",
             description =
                     "Total number of schedules, rounded up to batches of 10,000 (default:"
-                        + " ${DEFAULT-VALUE}).")
+                            + " ${DEFAULT-VALUE}).")
     private long rounds = 1_000_000;
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("fencing.tsv");

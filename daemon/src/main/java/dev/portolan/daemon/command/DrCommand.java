@@ -157,7 +157,7 @@ public final class DrCommand {
             name = "discard",
             description =
                     "Deletes the unreplicated writes that former primaries have kept. This cannot"
-                        + " be undone.")
+                            + " be undone.")
     void discard(
             @Mixin ApplicationSelection selection,
             @Option(

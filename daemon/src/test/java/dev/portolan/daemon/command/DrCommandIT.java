@@ -14,6 +14,7 @@ import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.simulator.SimulatedFleetSpec;
+import dev.portolan.simulator.journal.PodJournalWriter;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -113,6 +114,17 @@ class DrCommandIT {
             assertThat(dr(federation, 0, "failback", "db", "--yes").out())
                     .contains("failback from " + away + " to " + home);
             awaitProtected(federation, "db", home);
+
+            // The old primary has writes to keep only if its pod is writing during the failover.
+            Path journal =
+                    federation
+                            .fleet()
+                            .members()
+                            .getFirst()
+                            .claimDirectory(SHOP, "data-db-0")
+                            .resolve(PodJournalWriter.FILE_NAME);
+            long restoredBytes = Files.size(journal);
+            await().atMost(TIMEOUT).until(() -> Files.size(journal) > restoredBytes);
 
             Document result =
                     Document.parse(

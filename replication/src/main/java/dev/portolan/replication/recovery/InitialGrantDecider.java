@@ -63,7 +63,7 @@ final class InitialGrantDecider {
             return waiting(
                     timers,
                     "the workload has several replicas, and protection supports only one so far;"
-                        + " nothing is replicated");
+                            + " nothing is replicated");
         }
         if (!context.view().isReady(primary.get())) {
             return waiting(

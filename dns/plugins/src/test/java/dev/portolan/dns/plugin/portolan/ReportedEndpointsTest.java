@@ -1,8 +1,5 @@
 package dev.portolan.dns.plugin.portolan;
 
-import java.time.Duration;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.discovery.catalog.CatalogBuilder;
@@ -28,8 +25,10 @@ import dev.portolan.model.service.ServiceEndpoint;
 import dev.portolan.model.service.ServicePort;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
