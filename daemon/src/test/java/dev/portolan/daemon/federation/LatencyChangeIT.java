@@ -151,7 +151,9 @@ class LatencyChangeIT {
     }
 
     private static Placement placement(String deployment) {
-        return federation.placement(DEFAULT, deployment + "-deployment").orElseThrow();
+        return federation
+                .placement(DEFAULT, deployment + "-deployment")
+                .orElseThrow(() -> new AssertionError(deployment + " is not placed yet"));
     }
 
     private static void awaitAnswers(ClusterName... members) {

@@ -134,7 +134,9 @@ class PlacementQuotaIT {
     }
 
     private static Placement placement(String deployment) {
-        return federation.placement(TEAM, deployment + "-deployment").orElseThrow();
+        return federation
+                .placement(TEAM, deployment + "-deployment")
+                .orElseThrow(() -> new AssertionError(deployment + " is not placed yet"));
     }
 
     private static int replicas(Placement placement) {
