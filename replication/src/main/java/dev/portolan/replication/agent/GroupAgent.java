@@ -7,7 +7,6 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
-import dev.portolan.replication.generation.DivergenceDirectories;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.StagedGeneration;
@@ -38,9 +37,7 @@ final class GroupAgent {
     private final DurableLedger ledger;
     private final LocalGenerations generations;
     private final GroupPods pods;
-    private final GroupSnapshotter snapshotter;
-    private final VolumeHandover handover;
-    private final DivergenceDirectories divergences;
+    private final ReplicationEngine engine;
     private final GenerationReplicator replicator;
     private final VolumeLeaseRenewer leaseRenewer;
     private final ReentrantLock lock = new ReentrantLock();
@@ -72,10 +69,11 @@ final class GroupAgent {
                         environment.gate(),
                         ports.node().pods());
         pods = new GroupPods(ports, gate);
-        snapshotter = new GroupSnapshotter(ports, gate, pods, generations);
-        handover = new VolumeHandover(ports, generations);
-        divergences = new DivergenceDirectories(directory);
         replicator = new GenerationReplicator(self, generations.store(), ports.network(), options);
+        engine =
+                new NativeEngine(
+                        environment,
+                        new GroupParts(directory, gate, ledger, pods, generations, replicator));
         leaseRenewer = new VolumeLeaseRenewer(self, group, ports, gate, options);
     }
 
@@ -138,7 +136,6 @@ final class GroupAgent {
                 message =
                         pods.drainFor(volumeGroup.get().spec())
                                 .orElseGet(() -> apply(volumeGroup.get()));
-                divergences.update(volumeGroup.get().spec().discardDivergences());
             }
         } catch (ReplicationException e) {
             if (!message.equals(e.getMessage())) {
@@ -157,76 +154,10 @@ final class GroupAgent {
         }
     }
 
-    /**
-     * Applies the spec, runs the next action once the claims that it needs are mounted, and returns
-     * the status message.
-     */
+    /** Applies the spec, runs the next action, and returns the status message. */
     private String apply(VolumeGroup volumeGroup) {
         ledger.update(ledger.get().applySpec(volumeGroup.spec()));
-        EpochLedger current = ledger.get();
-        Optional<String> unmounted =
-                switch (current.nextAction(volumeGroup.spec().promote())) {
-                    case AgentAction.PromoteFromSnapshot _ -> {
-                        handover.createClaims(volumeGroup);
-                        yield pods.awaitForRestore();
-                    }
-                    case AgentAction.StepDown _ when !current.hasSteppedDown() ->
-                            pods.awaitForReading();
-                    case AgentAction.PreserveDivergence _
-                            when !current.handedOverCleanly(
-                                    volumeGroup.spec().promote().orElse(Generation.NONE)) ->
-                            pods.awaitForReading();
-                    case AgentAction.Wait _,
-                            AgentAction.PromoteInPlace _,
-                            AgentAction.ServeAsPrimary _,
-                            AgentAction.StepDown _,
-                            AgentAction.PreserveDivergence _,
-                            AgentAction.ServeAsSecondary _ -> {
-                        pods.finishReading();
-                        yield Optional.empty();
-                    }
-                };
-        return unmounted.orElseGet(() -> runNextAction(volumeGroup));
-    }
-
-    private String runNextAction(VolumeGroup volumeGroup) {
-        VolumeGroup.Spec spec = volumeGroup.spec();
-        EpochLedger current = ledger.get();
-        switch (current.nextAction(spec.promote())) {
-            case AgentAction.Wait(String reason) -> {
-                return reason;
-            }
-            case AgentAction.PromoteInPlace() -> {
-                generations.dropDiverged(spec);
-                ledger.update(current.markAsWriter());
-            }
-            case AgentAction.PromoteFromSnapshot(Generation from) -> {
-                handover.promote(volumeGroup, current, from);
-                snapshotter.resetInterval();
-                ledger.update(current.markAsWriter());
-            }
-            case AgentAction.ServeAsPrimary() -> {
-                if (snapshotter.isDue(spec)) {
-                    snapshotter.takeSnapshot(volumeGroup, current.epochSeen());
-                }
-                return replicator.send(spec.sendTo(), current.epochSeen());
-            }
-            case AgentAction.StepDown() -> {
-                if (!current.hasSteppedDown()) {
-                    ledger.update(
-                            current.withStepDown(
-                                    snapshotter.takeSnapshot(volumeGroup, current.epochSeen())));
-                }
-                return replicator.send(spec.sendTo(), current.epochSeen());
-            }
-            case AgentAction.PreserveDivergence(Epoch writerEpoch) -> {
-                handover.preserveDivergence(volumeGroup, current);
-                ledger.update(current.clearWriter());
-                generations.dropDiverged(spec);
-            }
-            case AgentAction.ServeAsSecondary() -> generations.dropDiverged(spec);
-        }
-        return "";
+        return engine.runNextAction(volumeGroup);
     }
 
     /** Accepts or rejects a transfer that a peer offers. */
@@ -289,7 +220,7 @@ final class GroupAgent {
                 current.isWriter() && denial.isEmpty(),
                 newest.map(manifest -> manifest.id().number()).orElse(Generation.NONE),
                 newest.map(GenerationManifest::snapshotTime),
-                newest.isPresent() && generations.isVerified(),
+                newest.isPresent() && engine.hasUsableCopy(),
                 replicator.acknowledged(),
                 receiverPort,
                 message.isEmpty() ? denial.orElse("") : message,
@@ -298,6 +229,6 @@ final class GroupAgent {
                 0,
                 leaseRenewer.report(),
                 pods.report(current, current.isWriter() && denial.isEmpty()),
-                divergences.retained());
+                engine.divergences());
     }
 }

@@ -1,0 +1,16 @@
+package dev.portolan.replication.agent;
+
+import java.nio.file.Path;
+
+/**
+ * The parts of a {@link GroupAgent} that its {@link ReplicationEngine} works with.
+ *
+ * @param directory the group's directory on this node
+ */
+record GroupParts(
+        Path directory,
+        GroupWriteGate gate,
+        DurableLedger ledger,
+        GroupPods pods,
+        LocalGenerations generations,
+        GenerationReplicator replicator) {}

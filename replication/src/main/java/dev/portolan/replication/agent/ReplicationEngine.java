@@ -1,0 +1,27 @@
+package dev.portolan.replication.agent;
+
+import dev.portolan.model.volume.Divergence;
+import dev.portolan.model.volume.VolumeGroup;
+
+import java.util.List;
+
+/**
+ * The data path of one volume group: the way in which its content reaches another member. Epochs,
+ * leases and the fencing of pods are the same for every engine.
+ */
+interface ReplicationEngine {
+    /**
+     * Runs the ledger's {@linkplain EpochLedger#nextAction next action}, and records its completion
+     * there. The caller holds the lock of the {@link GroupAgent}, and has applied the spec.
+     *
+     * @return the reason why the action is not complete, or an empty string
+     * @throws dev.portolan.replication.ReplicationException if it failed; it will be called again
+     */
+    String runNextAction(VolumeGroup volumeGroup);
+
+    /** Returns true if this member could start from its newest generation. Thread-safe. */
+    boolean hasUsableCopy();
+
+    /** Returns the unreplicated writes that this member keeps. Thread-safe. */
+    List<Divergence> divergences();
+}
