@@ -22,9 +22,9 @@ public final class MemberCrds {
         return List.of(definition("serviceexports"), definition("serviceimports"));
     }
 
-    /** Returns the definition of VolumeGroup, which a member needs for volume replication. */
-    public static Document volumeGroups() {
-        return definition("volumegroups");
+    /** Returns the definitions that a member needs for volume replication and drills. */
+    public static List<Document> volumeDefinitions() {
+        return List.of(definition("volumegroups"), definition("volumedrills"));
     }
 
     private static Document definition(String plural) {

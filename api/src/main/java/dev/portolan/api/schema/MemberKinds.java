@@ -14,6 +14,7 @@ final class MemberKinds {
                         List.of(
                                 "volumesnapshots",
                                 "volumegroups",
+                                "volumedrills",
                                 "serviceexports",
                                 "serviceimports")));
         return kinds;

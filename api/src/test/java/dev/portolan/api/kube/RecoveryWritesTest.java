@@ -74,9 +74,9 @@ final class RecoveryWritesTest {
                                         "root",
                                         "POST",
                                         operations,
-                                        failover("drill", "").replace("Failover", "Drill"))
+                                        failover("unknown", "").replace("Failover", "Rehearse"))
                                 .text("message"))
-                .contains("Unsupported value", "Drill", "Relocate");
+                .contains("Unsupported value", "Rehearse", "Relocate");
     }
 
     private static String failover(String name, String fields) {

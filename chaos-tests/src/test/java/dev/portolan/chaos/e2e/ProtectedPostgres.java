@@ -89,6 +89,10 @@ final class ProtectedPostgres implements AutoCloseable {
         return primaries.getLast();
     }
 
+    LabKubectl on(String member) {
+        return namespace.member(member);
+    }
+
     LabKubectl onPrimary() {
         return namespace.member(primary());
     }

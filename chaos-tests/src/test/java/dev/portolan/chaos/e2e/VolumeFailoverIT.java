@@ -49,6 +49,42 @@ class VolumeFailoverIT {
         postgres.awaitProtected();
     }
 
+    @Order(0)
+    @Test
+    void aDrillStartsAnIsolatedCopyWhileThePrimaryKeepsCommitting() {
+        String epoch = postgres.status("epoch");
+        String started = postgres.sql("select pg_postmaster_start_time()");
+        String token = postgres.sql("select token from commits order by n limit 1");
+
+        System.out.println(
+                postgres.dr("drill", "--keep", "600", "--ready-timeout", "90", "--yes").success());
+
+        LabKubectl replica = postgres.on(postgres.status("lastDrill.member"));
+        String copy = replica.run("get", "pods", "-l", "portolan.dev/drill", "-o", "name");
+        assertThat(replica.exec(copy, "psql -Atc 'select token from commits order by n limit 1'"))
+                .isEqualTo(token);
+        assertThat(replica.run("get", "endpointslices", "-o", "yaml"))
+                .doesNotContain(replica.field(copy, "{.status.podIP}") + "\n");
+        assertThat(postgres.dr("status").success()).contains("Last drill", "was ready after");
+        postgres.awaitProtected();
+        assertThat(postgres.status("epoch")).isEqualTo(epoch);
+        assertThat(postgres.sql("select pg_postmaster_start_time()")).isEqualTo(started);
+
+        postgres.control().run("delete", "recoveryoperations", "--all");
+        eventually(() ->
+                assertThat(
+                                replica.run(
+                                        "get",
+                                        "volumedrills,networkpolicies,pods,pvc",
+                                        "-l",
+                                        "portolan.dev/drill",
+                                        "-o",
+                                        "name"))
+                        .isEmpty());
+        assertThat(postgres.newlyLost()).isEmpty();
+        postgres.assertOneWriterAtATime();
+    }
+
     @Order(1)
     @ParameterizedTest
     @EnumSource

@@ -9,6 +9,7 @@ import dev.portolan.daemon.recovery.RecoveryPlan;
 import dev.portolan.daemon.recovery.RecoveryRun;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Divergence;
+import dev.portolan.model.volume.DrillOptions;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -46,8 +47,9 @@ public final class DrCommand {
                 names = "--to",
                 paramLabel = "MEMBER",
                 description =
-                        "The new primary (default: the replica with the newest copy; for a"
-                                + " failback, the preferred member or else the previous primary).")
+                        "The new primary, or the member of a drill (default: the replica with the"
+                            + " newest copy; for a failback, the preferred member or else the"
+                            + " previous primary).")
         private @Nullable ClusterName member;
     }
 
@@ -132,7 +134,7 @@ public final class DrCommand {
                                             + " write at once.")
                     Optional<ClusterName> attestStopped)
             throws InterruptedException, IOException {
-        return move(RecoveryOperation.Type.Failover, options, attestStopped);
+        return move(RecoveryOperation.Type.Failover, options, attestStopped, Optional.empty());
     }
 
     @Command(
@@ -141,7 +143,7 @@ public final class DrCommand {
                     "Moves a running application to another member without loss, and suspends"
                             + " automatic failback.")
     int relocate(@Mixin MoveOptions options) throws InterruptedException, IOException {
-        return move(RecoveryOperation.Type.Relocate, options, Optional.empty());
+        return move(RecoveryOperation.Type.Relocate, options, Optional.empty(), Optional.empty());
     }
 
     @Command(
@@ -150,7 +152,40 @@ public final class DrCommand {
                     "Moves a running application back to its preferred member, or else its previous"
                             + " primary, without loss.")
     int failback(@Mixin MoveOptions options) throws InterruptedException, IOException {
-        return move(RecoveryOperation.Type.Failback, options, Optional.empty());
+        return move(RecoveryOperation.Type.Failback, options, Optional.empty(), Optional.empty());
+    }
+
+    @Command(
+            name = "drill",
+            description =
+                    "Starts an isolated copy of the application from a replica, records the time"
+                        + " until it is ready, and removes it. The application keeps running.")
+    int drill(
+            @Mixin MoveOptions options,
+            @Option(
+                            names = "--keep",
+                            paramLabel = "SECONDS",
+                            defaultValue = "0",
+                            description =
+                                    "Keeps the copy for inspection, even if it fails (default: 0;"
+                                        + " at most a day).")
+                    long keepSeconds,
+            @Option(
+                            names = "--ready-timeout",
+                            paramLabel = "SECONDS",
+                            defaultValue = "" + DrillOptions.DEFAULT_TIMEOUT_SECONDS,
+                            description =
+                                    "The time within which the copy must become ready (default:"
+                                        + " ${DEFAULT-VALUE}; at most a day).")
+                    long timeoutSeconds)
+            throws InterruptedException, IOException {
+        DrillOptions limits;
+        try {
+            limits = new DrillOptions(timeoutSeconds, keepSeconds);
+        } catch (IllegalArgumentException e) {
+            throw new ClientException(String.valueOf(e.getMessage()), e);
+        }
+        return move(RecoveryOperation.Type.Drill, options, Optional.empty(), Optional.of(limits));
     }
 
     @Command(
@@ -202,7 +237,10 @@ public final class DrCommand {
     }
 
     private int move(
-            RecoveryOperation.Type type, MoveOptions options, Optional<ClusterName> attestStopped)
+            RecoveryOperation.Type type,
+            MoveOptions options,
+            Optional<ClusterName> attestStopped,
+            Optional<DrillOptions> drill)
             throws InterruptedException, IOException {
         UserKubeconfig config = server.kubeconfig();
         PrintWriter progress = options.output.isJson() ? spec.commandLine().getErr() : out();
@@ -216,7 +254,10 @@ public final class DrCommand {
                             client.readyMembers());
             print(progress, plan.report(Instant.now()));
             if (plan.movesNothing()) {
-                throw new ClientException("no application can move; nothing was changed");
+                throw new ClientException(
+                        "no application can "
+                                + (drill.isPresent() ? "be drilled" : "move")
+                                + "; nothing was changed");
             }
             attestStopped.ifPresent(member ->
                     print(
@@ -229,7 +270,7 @@ public final class DrCommand {
             }
             List<RecoveryRun.Outcome> outcomes =
                     new RecoveryRun(client, progress, Duration.ofSeconds(options.timeoutSeconds))
-                            .execute(plan, attestStopped);
+                            .execute(plan, attestStopped, drill);
             long moved = outcomes.stream().filter(RecoveryRun.Outcome::succeeded).count();
             print(
                     out(),

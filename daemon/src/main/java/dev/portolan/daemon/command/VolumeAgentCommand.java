@@ -2,6 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.volumes.KubernetesDrillApi;
 import dev.portolan.daemon.volumes.KubernetesVolumeApi;
 import dev.portolan.daemon.volumes.NodeNetwork;
 import dev.portolan.members.connect.KubernetesClientSettings;
@@ -140,9 +141,11 @@ public final class VolumeAgentCommand implements Callable<Integer> {
                         new AgentClock(System::nanoTime, InstantSource.system()),
                         PauseBarrier.NEVER_PAUSED);
         PeerTls tls = PeerTls.fromPem(readTls("ca.crt"), readTls("tls.crt"), readTls("tls.key"));
-        lifecycle.add(
-                "agent",
-                VolumeAgent.start(member, ports, DATA_DIRECTORY, VolumeAgentOptions.defaults(tls)));
+        VolumeAgentOptions options = VolumeAgentOptions.defaults(tls);
+        KubernetesDrillApi drills = lifecycle.add("drills", new KubernetesDrillApi(connection));
+        lifecycle
+                .add("agent", VolumeAgent.start(member, ports, DATA_DIRECTORY, options))
+                .serveDrills(drills, ports, options);
     }
 
     private static String readTls(String file) throws IOException {

@@ -83,7 +83,8 @@ final class MemberManifests {
     /** Returns the volume agent's CRD, RBAC objects and DaemonSet, in apply order. */
     static List<Document> volumeAgent() {
         return Stream.concat(
-                        Stream.of(MemberCrds.volumeGroups()), loadResource("volumes.yaml").stream())
+                        MemberCrds.volumeDefinitions().stream(),
+                        loadResource("volumes.yaml").stream())
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import dev.portolan.model.volume.ProtectedApplication;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -78,6 +79,13 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
         }
         status.recovery().ifPresent(move -> notes.add("Now: " + move.describe()));
         status.lastRecovery().ifPresent(move -> notes.add("Last recovery: " + move.describe()));
+        status.lastDrill()
+                .ifPresent(drill ->
+                        notes.add(
+                                "Last drill (%s): %s"
+                                        .formatted(
+                                                drill.time().truncatedTo(ChronoUnit.SECONDS),
+                                                drill.describe())));
         status.failbackSuspended()
                 .ifPresent(member ->
                         notes.add(

@@ -88,16 +88,20 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
         boolean isFailover = type == RecoveryOperation.Type.Failover;
         Optional<Instant> lostAfter =
                 to.filter(_ -> isFailover).flatMap(member -> snapshotTime(status, member));
+        boolean needsCopy = isFailover || type == RecoveryOperation.Type.Drill;
         String problem = "";
         if (to.isEmpty()) {
             problem =
                     ProtectedApplication.noDefaultTarget(type)
-                            + (isFailover ? "" : "; choose a member with --to");
+                            + (needsCopy ? "" : "; choose a member with --to");
         } else if (!ready.test(to.get())) {
             problem = to.get() + " is not a ready member";
         } else if (isFailover && lostAfter.isEmpty() && !to.equals(status.primary())) {
             problem = to.get() + " holds no complete copy";
-        } else if (!isFailover && status.primary().filter(ready.negate()).isPresent()) {
+        } else if (type == RecoveryOperation.Type.Drill
+                && snapshotTime(status, to.get()).isEmpty()) {
+            problem = to.get() + " is not a replica with a complete copy";
+        } else if (!needsCopy && status.primary().filter(ready.negate()).isPresent()) {
             problem =
                     "the primary is not ready, so it cannot hand over; use `portolan dr failover`";
         }
@@ -149,7 +153,12 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
         return type + " plan:\n" + ExplainReport.table(rows);
     }
 
-    private static String expectedLoss(Move move, Instant now) {
+    private String expectedLoss(Move move, Instant now) {
+        if (type == RecoveryOperation.Type.Drill) {
+            return move.problem().isEmpty()
+                    ? "none; the application stays where it is"
+                    : "cannot drill: " + move.problem();
+        }
         if (!move.problem().isEmpty()) {
             return "cannot move: " + move.problem();
         }

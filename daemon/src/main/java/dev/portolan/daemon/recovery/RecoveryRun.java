@@ -2,6 +2,8 @@ package dev.portolan.daemon.recovery;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.DrillOptions;
+import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
@@ -45,7 +47,8 @@ public final class RecoveryRun {
             String operation,
             boolean succeeded,
             String message,
-            Optional<Recovery> recovery) {}
+            Optional<Recovery> recovery,
+            Optional<DrillResult> drill) {}
 
     public RecoveryRun(RecoveryClient client, PrintWriter progress, Duration waveTimeout) {
         this.client = client;
@@ -54,7 +57,8 @@ public final class RecoveryRun {
     }
 
     /** Runs the plan, and returns one outcome per move in the order in which they ended. */
-    public List<Outcome> execute(RecoveryPlan plan, Optional<ClusterName> attestStopped)
+    public List<Outcome> execute(
+            RecoveryPlan plan, Optional<ClusterName> attestStopped, Optional<DrillOptions> drill)
             throws InterruptedException {
         Map<Integer, List<RecoveryPlan.Move>> waves =
                 plan.moves().stream()
@@ -65,7 +69,8 @@ public final class RecoveryRun {
                                         Collectors.toList()));
         for (List<RecoveryPlan.Move> wave : waves.values()) {
             List<RecoveryOperation> running = new ArrayList<>();
-            wave.forEach(move -> start(plan.type(), move, attestStopped).ifPresent(running::add));
+            wave.forEach(
+                    move -> start(plan.type(), move, attestStopped, drill).ifPresent(running::add));
             await(running);
         }
         return List.copyOf(outcomes.values());
@@ -74,13 +79,19 @@ public final class RecoveryRun {
     private Optional<RecoveryOperation> start(
             RecoveryOperation.Type type,
             RecoveryPlan.Move move,
-            Optional<ClusterName> attestStopped) {
+            Optional<ClusterName> attestStopped,
+            Optional<DrillOptions> drill) {
         String application = move.qualifiedName();
         String problem =
                 move.dependsOn().stream()
                         .filter(name ->
                                 outcomes.containsKey(name) && !outcomes.get(name).succeeded())
-                        .map(name -> "it depends on " + name + ", which did not move")
+                        .map(name ->
+                                "it depends on "
+                                        + name
+                                        + (type == RecoveryOperation.Type.Drill
+                                                ? ", whose drill failed"
+                                                : ", which did not move"))
                         .findFirst()
                         .orElse(move.problem());
         if (!problem.isEmpty()) {
@@ -101,7 +112,8 @@ public final class RecoveryRun {
                                     move.to(),
                                     Optional.of(expected),
                                     type == RecoveryOperation.Type.Failover,
-                                    attestStopped));
+                                    attestStopped,
+                                    drill));
             print(application, "created recoveryoperation/" + operation.name());
             return Optional.of(operation);
         } catch (ClientException e) {
@@ -152,23 +164,35 @@ public final class RecoveryRun {
                             + ": "
                             + status.message());
         }
-        if (status.hasEnded()) {
+        // A drill that keeps its copy has a result before it ends.
+        boolean done = status.hasEnded() || status.drill().isPresent();
+        if (done) {
             outcomes.put(
                     application,
                     new Outcome(
                             application,
                             operation.name(),
-                            status.phase() == RecoveryOperation.Phase.Succeeded,
+                            status.drill()
+                                    .map(DrillResult::passed)
+                                    .orElse(status.phase() == RecoveryOperation.Phase.Succeeded),
                             status.message(),
-                            status.recovery()));
+                            status.recovery(),
+                            status.drill()));
         }
-        return status.hasEnded();
+        return done;
     }
 
     private void fail(String application, String operation, String message) {
         print(application, "Failed: " + message);
         outcomes.put(
-                application, new Outcome(application, operation, false, message, Optional.empty()));
+                application,
+                new Outcome(
+                        application,
+                        operation,
+                        false,
+                        message,
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     /**

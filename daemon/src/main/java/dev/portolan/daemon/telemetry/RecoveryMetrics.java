@@ -38,6 +38,11 @@ public final class RecoveryMetrics implements AutoCloseable {
         LAG("lag.seconds", "Age of a replica's newest snapshot, as last written to the status."),
         RPO_TARGET("rpo.target.seconds", "Recovery point objective of the application's policy."),
         RECOVERY("last.recovery.seconds", "Duration of the last failover or planned move."),
+        DRILL_TIMESTAMP("last.drill.timestamp.seconds", "Unix time at which the last drill ended."),
+        DRILL_PASSED("last.drill.passed", "1 if the last drill's copy became ready, otherwise 0."),
+        DRILL("last.drill.seconds", "Time until the last drill's copy was ready."),
+        DRILL_DATA_AGE(
+                "last.drill.data.age.seconds", "Age of the data that the last drill restored."),
         LOSS(
                 "last.recovery.max.loss.seconds",
                 "Upper bound of the writes lost in the last recovery.");
@@ -153,6 +158,24 @@ public final class RecoveryMetrics implements AutoCloseable {
                                     Metric.RECOVERY, typed, recovery.durationSeconds().orElse(0L)));
                     samples.add(
                             new Sample(Metric.LOSS, typed, recovery.maxLossSeconds().orElse(0L)));
+                });
+        status.lastDrill()
+                .ifPresent(drill -> {
+                    samples.add(
+                            new Sample(
+                                    Metric.DRILL_TIMESTAMP,
+                                    tags,
+                                    (double) drill.time().getEpochSecond()));
+                    samples.add(new Sample(Metric.DRILL_PASSED, tags, drill.passed() ? 1 : 0));
+                    if (drill.passed()) {
+                        samples.add(
+                                new Sample(Metric.DRILL, tags, (double) drill.durationSeconds()));
+                        samples.add(
+                                new Sample(
+                                        Metric.DRILL_DATA_AGE,
+                                        tags,
+                                        drill.dataAgeSeconds().orElse(0L)));
+                    }
                 });
         return samples;
     }

@@ -102,6 +102,12 @@ class DrCommandIT {
             assertThat(dr(federation, 1, "failover", "db", "--to", "nowhere", "--yes").out())
                     .contains("nowhere is not a ready member");
 
+            assertThat(dr(federation, 1, "drill", "--from", home, "--yes").out())
+                    .containsSubsequence(
+                            "shop/db",
+                            "no volume agent that serves drills",
+                            "it depends on shop/db, whose drill failed");
+
             assertThat(dr(federation, 0, "relocate", "--from", home, "--yes").out())
                     .containsSubsequence(
                             "shop/db  Completed: relocate",

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The objects that all member clusters should have according to the current Placements. A Placement
@@ -91,6 +92,21 @@ public record DesiredState(
         }
         byKey.forEach(marked::putIfAbsent);
         return new DesiredState(marked, templateExists, namespaces, holds);
+    }
+
+    /**
+     * Adds what the pods of a drill need to the member that runs them: the workload's
+     * configuration, and its Namespace, whose labels set the pod security level.
+     */
+    public DesiredState withDrill(Placement placement, ClusterName member) {
+        Map<ResourceKey, DesiredObject> extended = new TreeMap<>(byKey);
+        Stream.concat(
+                        placement.configuration().stream()
+                                .flatMap(key -> Stream.ofNullable(byKey.get(key)))
+                                .map(DesiredObject::template),
+                        Stream.ofNullable(namespaces.get(placement.namespace())))
+                .forEach(template -> add(extended, template, 0, Map.of(member, 0)));
+        return new DesiredState(extended, templateExists, namespaces, holds);
     }
 
     /**

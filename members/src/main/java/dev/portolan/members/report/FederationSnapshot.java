@@ -17,6 +17,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.workload.ServiceRef;
 
 import org.slf4j.Logger;
@@ -143,6 +144,7 @@ public record FederationSnapshot(
                                                 tryParse(object, ProtectedApplication::read)
                                                         .stream())
                                         .toList());
+        desiredState = withDrills(desiredState, store, placements);
         return new FederationSnapshot(
                 members,
                 placements,
@@ -160,6 +162,31 @@ public record FederationSnapshot(
                 serviceObjects,
                 externalNames,
                 MergedExport.of(exportedSince, services));
+    }
+
+    private static DesiredState withDrills(
+            DesiredState state, ResourceStore store, Map<ResourceKey, StoredPlacement> placements) {
+        DesiredState extended = state;
+        for (RecoveryOperation drill :
+                listAll(store, ResourceType.RECOVERY_OPERATIONS).stream()
+                        .filter(object -> !object.content().has("status", "completionTime"))
+                        .flatMap(object -> tryParse(object, RecoveryOperation::read).stream())
+                        .filter(operation -> operation.drillMember().isPresent())
+                        .toList()) {
+            Optional<StoredPlacement> placed =
+                    store.get(drill.applicationKey(), ReadConsistency.LOCAL).stream()
+                            .flatMap(
+                                    object -> tryParse(object, ProtectedApplication::read).stream())
+                            .findAny()
+                            .map(application ->
+                                    placements.get(Placement.key(application.workloadRef())));
+            if (placed.isPresent()) {
+                extended =
+                        extended.withDrill(
+                                placed.get().placement(), drill.drillMember().orElseThrow());
+            }
+        }
+        return extended;
     }
 
     private static List<StoredObject> listAll(ResourceStore store, ResourceType type) {

@@ -72,6 +72,26 @@ class DesiredStateTest {
                 .isEmpty();
     }
 
+    @Test
+    void aDrillBringsTheConfigurationAndTheNamespaceButNotTheWorkload() {
+        putTemplate(
+                ResourceType.DEPLOYMENTS,
+                stored(ResourceType.DEPLOYMENTS, deployment("web", 1), 1));
+        putTemplate(
+                ResourceType.CONFIG_MAPS,
+                stored(ResourceType.CONFIG_MAPS, configMap("settings"), 1));
+        StoredObject namespace =
+                stored(ResourceType.NAMESPACES, json("{'metadata': {'name': 'shop'}}"), 1);
+        templates.put(namespace.key(), namespace);
+        Placement placement = placement("web", "fra", 1);
+
+        assertThat(desiredStateOf(placement).withDrill(placement, name("lon")).byKey().values())
+                .filteredOn(object -> object.shares().containsKey(name("lon")))
+                .extracting(DesiredObject::key)
+                .containsExactlyInAnyOrder(
+                        key(ResourceType.CONFIG_MAPS, "settings"), namespace.key());
+    }
+
     private static List<ProtectedApplication> protectionOfWeb(String status) {
         return List.of(
                 ProtectedApplication.read(

@@ -316,4 +316,17 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                 namespace,
                 spec.workload().name());
     }
+
+    /** Returns the ConfigMaps, Secrets and ServiceAccounts among the workload's dependencies. */
+    public List<ResourceKey> configuration() {
+        var types =
+                List.of(
+                        ResourceType.CONFIG_MAPS,
+                        ResourceType.SECRETS,
+                        ResourceType.SERVICE_ACCOUNTS);
+        return spec.dependencies().stream()
+                .map(dependency -> dependency.key(namespace))
+                .filter(key -> types.contains(key.type()))
+                .toList();
+    }
 }

@@ -7,6 +7,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.SizeLimit;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.Instant;
 import java.util.Comparator;
@@ -84,6 +85,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param lastRecovery the latest completed move
      * @param failbackSuspended the preferred member, while automatic failback to it is suspended
      *     because a RecoveryOperation moved the primary away
+     * @param lastDrill the outcome of the latest drill
      * @param divergences the unreplicated writes that former primaries have kept
      */
     public record Status(
@@ -97,6 +99,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             Optional<Recovery> recovery,
             Optional<Recovery> lastRecovery,
             Optional<ClusterName> failbackSuspended,
+            Optional<DrillResult> lastDrill,
             List<Divergence.Located> divergences) {
         public static final Status EMPTY =
                 new Status(
@@ -106,6 +109,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                         "",
                         List.of(),
                         List.of(),
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
@@ -122,6 +126,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             conditions = Json.listOrEmpty(conditions);
             target = target == null ? Optional.empty() : target;
             recovery = recovery == null ? Optional.empty() : recovery;
+            lastDrill = lastDrill == null ? Optional.empty() : lastDrill;
             lastRecovery = lastRecovery == null ? Optional.empty() : lastRecovery;
             failbackSuspended = failbackSuspended == null ? Optional.empty() : failbackSuspended;
         }
@@ -143,6 +148,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     recovery,
                     lastRecovery,
                     failbackSuspended,
+                    lastDrill,
                     divergences);
         }
 
@@ -158,6 +164,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     recovery,
                     lastRecovery,
                     failbackSuspended,
+                    lastDrill,
                     divergences);
         }
 
@@ -176,6 +183,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     current,
                     last,
                     suspended,
+                    lastDrill,
                     divergences);
         }
 
@@ -191,6 +199,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     recovery,
                     lastRecovery,
                     failbackSuspended,
+                    lastDrill,
                     newDivergences);
         }
 
@@ -206,6 +215,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     recovery,
                     lastRecovery,
                     failbackSuspended,
+                    lastDrill,
                     divergences);
         }
 
@@ -221,6 +231,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     recovery,
                     lastRecovery,
                     failbackSuspended,
+                    lastDrill,
                     divergences);
         }
 
@@ -236,6 +247,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     recovery,
                     lastRecovery,
                     failbackSuspended,
+                    lastDrill,
                     divergences);
         }
     }
@@ -275,6 +287,11 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     /** Returns {@code NAMESPACE/NAME}. */
     public String qualifiedName() {
         return namespace + "/" + name;
+    }
+
+    public WorkloadRef workloadRef() {
+        Target target = spec.workload();
+        return new WorkloadRef(target.apiVersion(), target.kind(), namespace, target.name());
     }
 
     /** Returns the qualified names of the applications in {@code spec.dependsOn}. */

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request to move the primary of a ProtectedApplication to another member ({@code
- * portolan.dev/v1alpha1 RecoveryOperation}). It runs once, and its spec is immutable.
+ * A request to move the primary of a ProtectedApplication to another member, or to drill that
+ * ({@code portolan.dev/v1alpha1 RecoveryOperation}). It runs once, and its spec is immutable.
  */
 public record RecoveryOperation(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "RecoveryOperation";
@@ -32,7 +32,9 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
         /** Stops the primary, sends its final snapshot, and then promotes the target. */
         Relocate,
         /** Relocates to the preferred member, or else to the previous primary. */
-        Failback
+        Failback,
+        /** Starts an isolated copy of the application on a replica, and moves nothing. */
+        Drill
     }
 
     public enum Phase {
@@ -51,6 +53,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
      * @param acceptDataLoss must be true for a failover
      * @param attestStopped a member on which, as the author has verified, the application has
      *     stopped and cannot restart; replaces the proof of fencing for that member
+     * @param drill the time limits of a drill
      */
     public record Spec(
             String application,
@@ -58,11 +61,16 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             Optional<ClusterName> target,
             Optional<Epoch> expectedEpoch,
             boolean acceptDataLoss,
-            Optional<ClusterName> attestStopped) {
+            Optional<ClusterName> attestStopped,
+            Optional<DrillOptions> drill) {
         public Spec {
             target = target == null ? Optional.empty() : target;
             expectedEpoch = expectedEpoch == null ? Optional.empty() : expectedEpoch;
             attestStopped = attestStopped == null ? Optional.empty() : attestStopped;
+            drill = drill == null ? Optional.empty() : drill;
+            if (drill.isPresent() && type != Type.Drill) {
+                throw new IllegalArgumentException("drill applies only to a Drill");
+            }
             if (attestStopped.isPresent() && type != Type.Failover) {
                 throw new IllegalArgumentException("attestStopped applies only to a Failover");
             }
@@ -76,6 +84,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
      * @param startEpochs the epoch of each volume group when the operation started; a group that
      *     has left its epoch for another member is not moved again
      * @param recovery the completed move and its loss
+     * @param drill the outcome of a drill, whose operation runs for as long as its copy is kept
      */
     public record Status(
             Phase phase,
@@ -85,6 +94,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             Optional<Instant> startTime,
             Optional<Instant> completionTime,
             Optional<Recovery> recovery,
+            Optional<DrillResult> drill,
             List<Condition> conditions) {
         public static final Status PENDING =
                 new Status(
@@ -92,6 +102,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                         "",
                         Optional.empty(),
                         Map.of(),
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
@@ -105,6 +116,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             startTime = startTime == null ? Optional.empty() : startTime;
             completionTime = completionTime == null ? Optional.empty() : completionTime;
             recovery = recovery == null ? Optional.empty() : recovery;
+            drill = drill == null ? Optional.empty() : drill;
             conditions = Json.listOrEmpty(conditions);
         }
 
@@ -116,6 +128,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                             Optional.of(target),
                             epochs,
                             Optional.of(now),
+                            Optional.empty(),
                             Optional.empty(),
                             Optional.empty(),
                             List.of())
@@ -141,6 +154,19 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                     Phase.Succeeded, Condition.of(SUCCEEDED, true, "Completed", text, now), result);
         }
 
+        public Status withDrill(DrillResult result) {
+            return new Status(
+                    phase,
+                    message,
+                    target,
+                    startEpochs,
+                    startTime,
+                    completionTime,
+                    recovery,
+                    Optional.of(result),
+                    conditions);
+        }
+
         private Status next(Phase nextPhase, Condition condition, Optional<Recovery> result) {
             return new Status(
                     nextPhase,
@@ -152,6 +178,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                             ? Optional.empty()
                             : Optional.of(condition.lastTransitionTime()),
                     result,
+                    drill,
                     condition.mergeInto(conditions));
         }
 
@@ -179,6 +206,19 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
 
     public ResourceKey key() {
         return new ResourceKey(ResourceType.RECOVERY_OPERATIONS, namespace, name);
+    }
+
+    public ResourceKey applicationKey() {
+        return new ResourceKey(ResourceType.PROTECTED_APPLICATIONS, namespace, spec.application());
+    }
+
+    public boolean isDrill() {
+        return spec.type() == Type.Drill;
+    }
+
+    /** Returns the member that should have a drill's copy now: the target, while the drill runs. */
+    public Optional<ClusterName> drillMember() {
+        return status.target().filter(_ -> isDrill() && status.phase() == Phase.Running);
     }
 
     public boolean isFailover() {

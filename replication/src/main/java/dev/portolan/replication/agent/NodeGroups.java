@@ -254,6 +254,11 @@ final class NodeGroups implements AutoCloseable {
                 });
     }
 
+    /** Returns the generations of a group that this node hosts. Thread-safe. */
+    Optional<GenerationStore> hostedStore(GroupName name) {
+        return Optional.ofNullable(stores.get(name)).filter(_ -> hosted.containsKey(name));
+    }
+
     private Optional<Instant> downSince(String node) {
         Instant now = now();
         nodeChecks

@@ -1,8 +1,10 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.lease.WitnessServer;
 import dev.portolan.replication.mover.GenerationReceiver;
 
@@ -11,6 +13,8 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Replicates and fences volumes on one node of a member cluster. Each VolumeGroup object makes the
@@ -26,6 +30,8 @@ public final class VolumeAgent implements AutoCloseable {
 
     /** The actions that stop what has been started, last first. */
     private final Deque<Runnable> stops = new ArrayDeque<>();
+
+    private Function<GroupName, Optional<GenerationStore>> hostedStores = _ -> Optional.empty();
 
     private VolumeAgent() {}
 
@@ -65,6 +71,7 @@ public final class VolumeAgent implements AutoCloseable {
                                 network.advertisedPort(votes)),
                         dataDirectory);
         stops.push(groups::close);
+        hostedStores = groups::hostedStore;
         stops.push(
                 GenerationReceiver.start(
                                 transfers, groups::admit, options.tls(), options.transferTimeout())
@@ -75,6 +82,16 @@ public final class VolumeAgent implements AutoCloseable {
                         "volume-agent-" + self, ports.pauseBarrier(), options.pollInterval());
         stops.push(loops::close);
         loops.repeat("poll", groups::poll);
+    }
+
+    /** Starts to restore the snapshots that drills ask for, until the agent is closed. */
+    public void serveDrills(DrillRestorer.Api api, AgentPorts ports, VolumeAgentOptions options) {
+        var restorer =
+                new DrillRestorer(api, ports.directories(), hostedStores, ports.clock().wall());
+        stops.push(restorer::close);
+        var loops = new AgentLoops("volume-agent", ports.pauseBarrier(), options.pollInterval());
+        stops.push(loops::close);
+        loops.every("drills", options.pollInterval(), restorer::poll);
     }
 
     /** Returns the gate that every write of a simulated pod must pass. */

@@ -61,6 +61,8 @@ public final class ReplicationController implements AutoCloseable {
     private final OperationStatusWriter operationWriter;
     private final ProtectionFinalizer finalizer;
     private final ReleasedGroupSweeper sweeper;
+    private final DrillRunner drills;
+    private final DrillSweeper drillSweeper;
     private final ExecutorService workers =
             Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("replication-", 0).factory());
@@ -102,6 +104,22 @@ public final class ReplicationController implements AutoCloseable {
         operationWriter = new OperationStatusWriter(store, events);
         finalizer = new ProtectionFinalizer(store, members, epochs, events);
         sweeper = new ReleasedGroupSweeper(store, members, epochs, options.failbackDelay());
+        drillSweeper = new DrillSweeper(store, members, workers, clock);
+        drills =
+                new DrillRunner(
+                        store,
+                        members,
+                        new ApplicationViewReader(
+                                store,
+                                members,
+                                epochs,
+                                new PlacementVerdictCache(placements, clock),
+                                workers,
+                                options.memberTimeout()),
+                        drillSweeper,
+                        events,
+                        workers,
+                        clock);
         loop = Thread.ofVirtual().name("replication-loop").unstarted(this::run);
     }
 
@@ -172,7 +190,10 @@ public final class ReplicationController implements AutoCloseable {
                     workers.execute(() -> reconcile(stored, term));
                 }
             }
-            failOperationsWithoutApplication();
+            List<RecoveryOperation> operations = reader.unfinishedOperations(Namespace.NONE);
+            failOperationsWithoutApplication(operations);
+            drills.advance(operations, term);
+            drillSweeper.sweep(term);
         } catch (StoreException e) {
             LOG.info("event=application-list-failed reason=\"{}\"", e.getMessage());
         } catch (RejectedExecutionException e) {
@@ -180,13 +201,10 @@ public final class ReplicationController implements AutoCloseable {
         }
     }
 
-    private void failOperationsWithoutApplication() {
-        for (RecoveryOperation operation : reader.unfinishedOperations(Namespace.NONE)) {
+    private void failOperationsWithoutApplication(List<RecoveryOperation> operations) {
+        for (RecoveryOperation operation : operations) {
             String name = operation.spec().application();
-            var key =
-                    new ResourceKey(
-                            ResourceType.PROTECTED_APPLICATIONS, operation.namespace(), name);
-            if (store.get(key, ReadConsistency.LOCAL).isEmpty()) {
+            if (store.get(operation.applicationKey(), ReadConsistency.LOCAL).isEmpty()) {
                 operationWriter.write(
                         OperationDecider.failAll(
                                 List.of(operation),

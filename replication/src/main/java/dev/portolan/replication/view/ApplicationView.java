@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  *     workload
  * @param members all member clusters, by name
  * @param attestedStopped the former primary that, as a person has attested, no longer writes
- * @param operations the application's unfinished RecoveryOperations, oldest first
+ * @param operations the application's unfinished RecoveryOperations, oldest first, without drills
  */
 public record ApplicationView(
         ProtectedApplication application,

@@ -71,7 +71,7 @@ public final class ApplicationViewReader {
             parse(stored, MemberCluster::read)
                     .ifPresent(member -> clusters.put(member.name(), member));
         }
-        WorkloadRef ref = workloadRef(application);
+        WorkloadRef ref = application.workloadRef();
         Optional<Document> workload = get(workloadKey(ref)).map(StoredObject::content);
         List<GroupView> groups = new ArrayList<>();
         for (ProtectedApplication.Group group : application.spec().groups()) {
@@ -81,6 +81,7 @@ public final class ApplicationViewReader {
                 unfinishedOperations(application.namespace()).stream()
                         .filter(operation ->
                                 operation.spec().application().equals(application.name()))
+                        .filter(operation -> !operation.isDrill())
                         .toList();
         return new ApplicationView(
                 application,
@@ -165,13 +166,7 @@ public final class ApplicationViewReader {
     }
 
     public static ResourceKey workloadKey(ProtectedApplication application) {
-        return workloadKey(workloadRef(application));
-    }
-
-    private static WorkloadRef workloadRef(ProtectedApplication application) {
-        ProtectedApplication.Target target = application.spec().workload();
-        return new WorkloadRef(
-                target.apiVersion(), target.kind(), application.namespace(), target.name());
+        return workloadKey(application.workloadRef());
     }
 
     private static ResourceKey workloadKey(WorkloadRef ref) {

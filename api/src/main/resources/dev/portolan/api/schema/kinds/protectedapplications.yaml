@@ -62,6 +62,7 @@ spec:
                 reason: {type: string, description: The reason for the current phase.}
                 recovery: {$ref: dev.portolan.Recovery, description: The move of the primary that is in progress.}
                 lastRecovery: {$ref: dev.portolan.Recovery, description: The latest completed move and its data loss.}
+                lastDrill: {$ref: dev.portolan.DrillResult, description: The outcome of the latest drill.}
                 divergences:
                   type: array
                   description: The unreplicated writes that former primaries have kept.

@@ -34,10 +34,16 @@ spec:
               required: [application, type]
               properties:
                 application: {type: string, description: The ProtectedApplication in the same namespace.}
-                type: {type: string, enum: [Failover, Relocate, Failback], description: "Failover promotes a replica without the primary's help. Relocate is a planned move without loss. Failback relocates to the preferred member, or else to the previous primary."}
-                target: {$ref: dev.portolan.ClusterName, description: "The new primary. Except for a Failback, defaults to the ready member with the newest copy. Requires the verb place on that member."}
+                type: {type: string, enum: [Failover, Relocate, Failback, Drill], description: "Failover promotes a replica without the primary's help. Relocate is a planned move without loss. Failback relocates to the preferred member, or else to the previous primary. Drill starts an isolated copy on a replica, and moves nothing."}
+                target: {$ref: dev.portolan.ClusterName, description: "The new primary, or the member of a Drill. Except for a Failback, defaults to the ready member with the newest copy. Requires the verb place on that member."}
                 expectedEpoch: {type: integer, format: int64, minimum: 0, description: A precondition. The operation fails if the application has a different epoch.}
                 acceptDataLoss: {type: boolean, default: false, description: "Must be true for a Failover, which loses the writes made after the target's copy."}
+                drill:
+                  type: object
+                  description: The time limits of a Drill.
+                  properties:
+                    timeoutSeconds: {type: integer, format: int64, minimum: 1, maximum: 86400, default: 900, description: The time within which the copy must become ready.}
+                    keepSeconds: {type: integer, format: int64, minimum: 0, maximum: 86400, default: 0, description: "The time for which the copy stays afterwards, whether it is ready or not."}
                 attestStopped: {$ref: dev.portolan.ClusterName, description: "For a Failover, a member on which you have verified that the application has stopped and cannot restart. Replaces the proof of fencing. Requires the verb attest on that member."}
             status:
               type: object
@@ -50,6 +56,7 @@ spec:
                 startTime: {type: string, format: date-time, description: The time at which the operation started.}
                 completionTime: {type: string, format: date-time, description: The time at which the operation ended.}
                 recovery: {$ref: dev.portolan.Recovery, description: The completed move and its data loss.}
+                drill: {$ref: dev.portolan.DrillResult, description: The outcome of a Drill. The operation runs for as long as its copy is kept.}
                 conditions:
                   type: array
                   description: "The condition Succeeded, whose reason names the current step or the cause of a failure."

@@ -316,12 +316,22 @@ io.x-k8s.multicluster.ServicePort:
     protocol: {type: string, enum: [TCP, UDP, SCTP], default: TCP, description: The transport protocol.}
     appProtocol: {type: string, description: "The application protocol, such as kubernetes.io/h2c."}
     port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The port's number.}
+dev.portolan.DrillResult:
+  type: object
+  description: The outcome of a drill.
+  required: [member, time]
+  properties:
+    member: {type: string, description: The member that ran the copy.}
+    time: {type: string, format: date-time, description: "The time at which the copy was found ready, or the drill gave up."}
+    durationSeconds: {type: integer, format: int64, minimum: 0, description: "The time from the start of the drill until then, rounded up."}
+    dataAgeSeconds: {type: integer, format: int64, minimum: 0, description: "The age of the oldest restored snapshot when its restore began, rounded up."}
+    failure: {type: string, description: The reason why the copy did not become ready. Absent if the drill passed.}
 dev.portolan.Recovery:
   type: object
   description: One move of a protected application's primary, with the bounds of its data loss. A planned move has no loss fields.
   required: [type, from, to, startTime]
   properties:
-    type: {type: string, enum: [Failover, Relocate, Failback], description: The kind of move.}
+    type: {type: string, enum: [Failover, Relocate, Failback, Drill], description: The kind of move.}
     from: {type: string, description: The old primary.}
     to: {type: string, description: The new primary.}
     epoch: {type: integer, format: int64, minimum: 0, description: The fencing epoch of the new primary.}

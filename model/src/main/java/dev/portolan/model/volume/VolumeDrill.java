@@ -1,0 +1,80 @@
+package dev.portolan.model.volume;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A request to a member's volume agents to restore an application's newest snapshots into new
+ * claims ({@code portolan.dev/v1alpha1 VolumeDrill}). The object lives in the member, and owns
+ * everything else that the drill creates there. The control cluster writes the spec; the host of
+ * each volume group writes that group's part of the status.
+ */
+public record VolumeDrill(Namespace namespace, String name, Spec spec, Status status) {
+    public static final String KIND = "VolumeDrill";
+    public static final ResourceType TYPE =
+            new ResourceType(ResourceType.PORTOLAN_GROUP, "volumedrills");
+
+    /** The kind as {@code MemberCluster.status.apis} lists it. */
+    public static final String API = ResourceType.PORTOLAN_GROUP + "/v1alpha1/" + KIND;
+
+    /** The label of a drill's objects. Its value is the name of the VolumeDrill. */
+    public static final String LABEL = "portolan.dev/drill";
+
+    /**
+     * The volumes to restore.
+     *
+     * @param groups the names of each volume group's real claims, by the group's name
+     */
+    public record Spec(String application, Map<String, List<String>> groups) {
+        public Spec {
+            groups = Json.mapOrEmpty(groups);
+        }
+    }
+
+    /** The finished restores, by the group's name. */
+    public record Status(Map<String, Restore> groups) {
+        public Status {
+            groups = Json.mapOrEmpty(groups);
+        }
+    }
+
+    /**
+     * The outcome of one group's restore.
+     *
+     * @param cutTime the time at which the primary took the snapshot; empty after a failure
+     * @param failure the reason why the restore failed; otherwise empty
+     */
+    public record Restore(Instant startTime, Optional<Instant> cutTime, String failure) {
+        public Restore {
+            cutTime = cutTime == null ? Optional.empty() : cutTime;
+            failure = failure == null ? "" : failure;
+        }
+    }
+
+    /** Returns the name of the claim that a drill fills with the content of a real one. */
+    public static String claimName(String drill, String realClaim) {
+        return drill + "-" + realClaim;
+    }
+
+    /**
+     * Decodes a VolumeDrill object.
+     *
+     * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+     */
+    public static VolumeDrill read(Document document) {
+        return new VolumeDrill(
+                document.namespace(),
+                document.name(),
+                document.read(Spec.class, "spec"),
+                document.has("status")
+                        ? document.read(Status.class, "status")
+                        : new Status(Map.of()));
+    }
+}

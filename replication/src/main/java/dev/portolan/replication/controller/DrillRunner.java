@@ -1,0 +1,266 @@
+package dev.portolan.replication.controller;
+
+import org.slf4j.Logger;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.cluster.MemberPort;
+import dev.portolan.model.control.EventSink;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.DrillResult;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RecoveryOperation.Status;
+import dev.portolan.model.volume.VolumeDrill;
+import dev.portolan.replication.drill.DrillDecider;
+import dev.portolan.replication.drill.DrillManifests;
+import dev.portolan.replication.drill.DrillObjects;
+import dev.portolan.replication.drill.DrillProgress;
+import dev.portolan.replication.operation.OperationDecider;
+import dev.portolan.replication.operation.OperationUpdate;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationViewReader;
+
+import org.slf4j.LoggerFactory;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
+
+/**
+ * Executes the steps of drills. Each application's drills have a thread and a view of their own, so
+ * they never delay its lease or its failover. {@link DrillSweeper} removes their objects. It keeps
+ * no state, so a new leader continues where the previous one stopped.
+ */
+final class DrillRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(DrillRunner.class);
+
+    private final ResourceStore store;
+    private final MemberPort members;
+    private final ApplicationViewReader reader;
+    private final DrillSweeper sweeper;
+    private final EventSink events;
+    private final Executor workers;
+    private final InstantSource clock;
+    private final OperationStatusWriter writer;
+    private final Set<ResourceKey> inFlight = ConcurrentHashMap.newKeySet();
+
+    DrillRunner(
+            ResourceStore store,
+            MemberPort members,
+            ApplicationViewReader reader,
+            DrillSweeper sweeper,
+            EventSink events,
+            Executor workers,
+            InstantSource clock) {
+        this.store = store;
+        this.members = members;
+        this.reader = reader;
+        this.sweeper = sweeper;
+        this.events = events;
+        this.workers = workers;
+        this.clock = clock;
+        writer = new OperationStatusWriter(store, events);
+    }
+
+    /**
+     * Starts the next step for each application that has a drill among the unfinished operations.
+     */
+    void advance(List<RecoveryOperation> operations, Term term) {
+        for (RecoveryOperation operation : operations) {
+            ResourceKey application = operation.applicationKey();
+            if (operation.isDrill() && inFlight.add(application)) {
+                workers.execute(() -> advanceLogged(application, term));
+            }
+        }
+    }
+
+    private void advanceLogged(ResourceKey application, Term term) {
+        try {
+            Optional<StoredObject> stored = store.get(application, ReadConsistency.LOCAL);
+            if (stored.isPresent()) {
+                advance(stored.get(), term);
+            }
+        } catch (StoreException e) {
+            LOG.info(
+                    "event=drill-step-failed application=\"{}\" reason=\"{}\"",
+                    application,
+                    e.getMessage());
+        } catch (InterruptedException | RejectedExecutionException e) {
+            LOG.debug("event=drill-step-interrupted application=\"{}\"", application);
+        } finally {
+            inFlight.remove(application);
+        }
+    }
+
+    private void advance(StoredObject application, Term term) throws InterruptedException {
+        List<RecoveryOperation> drills =
+                reader.unfinishedOperations(application.key().namespace()).stream()
+                        .filter(operation ->
+                                operation.isDrill()
+                                        && operation.applicationKey().equals(application.key()))
+                        .toList();
+        try {
+            if (application.content().has("metadata", "deletionTimestamp")) {
+                writer.write(
+                        OperationDecider.failAll(
+                                drills,
+                                "Aborted",
+                                "the application is being deleted",
+                                clock.instant()));
+                return;
+            }
+            ApplicationView view =
+                    reader.read(ProtectedApplication.readWithinLimits(application.content()));
+            Optional<RecoveryOperation> running =
+                    drills.stream().filter(drill -> drill.drillMember().isPresent()).findFirst();
+            running.ifPresent(drill -> advance(drill, view, Optional.empty(), term));
+            // One pending drill per step, so that each sees the outcome of the last.
+            drills.stream()
+                    .filter(drill -> drill.drillMember().isEmpty())
+                    .findFirst()
+                    .ifPresent(drill ->
+                            advance(drill, view, running.map(RecoveryOperation::name), term));
+        } catch (DocumentException | IllegalArgumentException e) {
+            writer.write(
+                    OperationDecider.failAll(
+                            drills, "Aborted", String.valueOf(e.getMessage()), clock.instant()));
+        }
+    }
+
+    private void advance(
+            RecoveryOperation drill, ApplicationView view, Optional<String> other, Term term) {
+        Optional<Document> workload =
+                template(ApplicationViewReader.workloadKey(view.application()));
+        Status next =
+                DrillDecider.decide(drill, view, workload, other, clock.instant())
+                        .orElseGet(() -> step(drill, view, workload.orElseThrow(), term));
+        // The application gets the result first, because nothing repeats a step of an ended
+        // operation.
+        boolean hasNewResult = next.drill().isPresent() && drill.status().drill().isEmpty();
+        if (!next.equals(drill.status())
+                && (!hasNewResult || recordResult(drill.applicationKey(), next.drill().get()))) {
+            writer.write(List.of(new OperationUpdate(drill, next)));
+        }
+    }
+
+    private Status step(
+            RecoveryOperation drill, ApplicationView view, Document workload, Term term) {
+        ClusterName member = drill.drillMember().orElseThrow();
+        try {
+            DrillObjects found = observe(drill, member, view);
+            DrillProgress.Step step =
+                    DrillProgress.next(drill, view, workload, found, clock.instant());
+            step.create().forEach(object -> members.apply(member, object, term));
+            step.delete()
+                    .forEach(pod ->
+                            members.delete(
+                                    member,
+                                    new ResourceKey(ResourceType.PODS, pod.namespace(), pod.name()),
+                                    term));
+            return step.status();
+        } catch (MemberException e) {
+            return drill.status()
+                    .running(
+                            "Blocked",
+                            MessageText.abbreviate(String.valueOf(e.getMessage())),
+                            clock.instant());
+        } finally {
+            sweeper.watch(member);
+        }
+    }
+
+    private DrillObjects observe(
+            RecoveryOperation drill, ClusterName member, ApplicationView view) {
+        Namespace namespace = drill.namespace();
+        String name = DrillManifests.nameOf(drill);
+        Map<String, String> labels = Map.of(VolumeDrill.LABEL, name);
+        Optional<Document> owner =
+                members.get(member, new ResourceKey(VolumeDrill.TYPE, namespace, name));
+        return new DrillObjects(
+                owner,
+                members.list(member, DrillObjects.NETWORK_POLICIES, namespace, Map.of()),
+                members.list(member, ResourceType.VOLUME_CLAIMS, namespace, labels),
+                members.list(member, ResourceType.PODS, namespace, labels),
+                owner.isPresent() ? Optional.empty() : firstAwaited(member, view));
+    }
+
+    /**
+     * Finds an object that the member lacks, or whose labels it lacks: those of a Namespace set the
+     * pod security level.
+     */
+    private Optional<ResourceKey> firstAwaited(ClusterName member, ApplicationView view) {
+        return Stream.concat(
+                        Stream.of(
+                                ResourceKey.of(
+                                        ResourceType.NAMESPACES,
+                                        view.application().namespace().name())),
+                        view.placement().stream()
+                                .flatMap(placement -> placement.configuration().stream()))
+                .filter(key ->
+                        template(key)
+                                .filter(template ->
+                                        members.get(member, key)
+                                                .filter(copy ->
+                                                        copy.labels()
+                                                                .entrySet()
+                                                                .containsAll(
+                                                                        template.labels()
+                                                                                .entrySet()))
+                                                .isEmpty())
+                                .isPresent())
+                .findFirst();
+    }
+
+    /** Returns false if the application has changed meanwhile. */
+    private boolean recordResult(ResourceKey application, DrillResult result) {
+        Optional<StoredObject> stored = store.get(application, ReadConsistency.LOCAL);
+        if (stored.isEmpty()) {
+            return false;
+        }
+        Document content =
+                stored.get()
+                        .content()
+                        .edit(root ->
+                                root.withObject("/status").set("lastDrill", Json.tree(result)));
+        if (!(store.write(Write.update(application, content, stored.get().revision()))
+                instanceof WriteOutcome.Written)) {
+            return false;
+        }
+        LOG.info(
+                "event=drill-finished application=\"{}\" passed={} message=\"{}\"",
+                application,
+                result.passed(),
+                result.describe());
+        events.record(
+                stored.get(),
+                result.passed() ? Severity.Normal : Severity.Warning,
+                result.passed() ? "DrillPassed" : "DrillFailed",
+                result.describe());
+        return true;
+    }
+
+    private Optional<Document> template(ResourceKey key) {
+        return store.get(key, ReadConsistency.LOCAL).map(StoredObject::content);
+    }
+}

@@ -1,0 +1,205 @@
+package dev.portolan.replication.drill;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.DrillOptions;
+import dev.portolan.model.volume.GateContainer;
+import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeDrill;
+import dev.portolan.model.volume.VolumeGroup;
+
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Builds the objects of one drill. Their names start with the drill's, and they have only its
+ * label, so that no Service or controller of the real application selects them. Pure.
+ */
+public final class DrillManifests {
+    private final RecoveryOperation drill;
+    private final String name;
+    private final Document workload;
+    private final List<VolumeGroup> groups;
+    private final String gateImage;
+
+    /**
+     * @param groups the application's VolumeGroups in the drill's member
+     */
+    DrillManifests(
+            RecoveryOperation drill,
+            Document workload,
+            List<VolumeGroup> groups,
+            String gateImage) {
+        this.drill = drill;
+        this.workload = workload;
+        this.groups = groups.stream().filter(group -> !group.spec().claims().isEmpty()).toList();
+        this.gateImage = gateImage;
+        name = nameOf(drill);
+    }
+
+    /**
+     * Returns the name of a started drill's VolumeDrill. A later operation of the same name gets
+     * another.
+     */
+    public static String nameOf(RecoveryOperation drill) {
+        String identity =
+                drill.name() + "/" + drill.status().startTime().orElseThrow().toEpochMilli();
+        return "drill-"
+                + UUID.nameUUIDFromBytes(identity.getBytes(UTF_8)).toString().substring(0, 8);
+    }
+
+    Map<String, String> labels() {
+        return Map.of(VolumeDrill.LABEL, name);
+    }
+
+    VolumeDrill.Spec spec() {
+        return new VolumeDrill.Spec(
+                drill.spec().application(),
+                groups.stream()
+                        .collect(
+                                Collectors.toMap(
+                                        DrillManifests::groupName,
+                                        group -> group.spec().claims())));
+    }
+
+    Document owner() {
+        return object(
+                ResourceType.PORTOLAN_GROUP + "/v1alpha1",
+                VolumeDrill.KIND,
+                name,
+                Json.tree(spec()));
+    }
+
+    Document policy() {
+        ObjectNode spec = Json.mapper().createObjectNode();
+        spec.withObject("/podSelector").set("matchLabels", Json.tree(labels()));
+        spec.putArray("policyTypes").add("Ingress").add("Egress");
+        return object("networking.k8s.io/v1", "NetworkPolicy", name, spec);
+    }
+
+    List<Document> claims() {
+        return groups.stream()
+                .flatMap(group -> group.spec().storage().stream())
+                .map(this::claim)
+                .toList();
+    }
+
+    private Document claim(VolumeGroup.ClaimStorage storage) {
+        ObjectNode spec = Json.mapper().createObjectNode();
+        storage.accessModes().forEach(spec.putArray("accessModes")::add);
+        spec.withObject("/resources/requests").put("storage", storage.size());
+        if (!storage.storageClass().isEmpty()) {
+            spec.put("storageClassName", storage.storageClass());
+        }
+        return object(
+                "v1", "PersistentVolumeClaim", VolumeDrill.claimName(name, storage.claim()), spec);
+    }
+
+    /**
+     * Returns one idle pod per group, which mounts the new claims on the node with the snapshots.
+     */
+    List<Document> restorePods() {
+        return groups.stream().map(this::restorePod).toList();
+    }
+
+    private Document restorePod(VolumeGroup group) {
+        ObjectNode spec = Json.mapper().createObjectNode();
+        // With nodeName, the pod would bypass the scheduler, which binds WaitForFirstConsumer
+        // claims.
+        spec.withArray(
+                        "/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms")
+                .addObject()
+                .putArray("matchFields")
+                .addObject()
+                .put("key", "metadata.name")
+                .put("operator", "In")
+                .putArray("values")
+                .add(group.status().host().node());
+        spec.putArray("tolerations").addObject().put("operator", "Exists");
+        ObjectNode container = GateContainer.of(gateImage);
+        spec.putArray("containers").add(container);
+        List<VolumeGroup.ClaimStorage> claims = group.spec().storage();
+        for (int i = 0; i < claims.size(); i++) {
+            spec.withArray("/volumes")
+                    .addObject()
+                    .put("name", "claim-" + i)
+                    .putObject("persistentVolumeClaim")
+                    .put("claimName", VolumeDrill.claimName(name, claims.get(i).claim()));
+            container
+                    .withArray("/volumeMounts")
+                    .addObject()
+                    .put("name", "claim-" + i)
+                    .put("mountPath", "/claims/" + i);
+        }
+        return pod(name + "-restore-" + groupName(group), spec);
+    }
+
+    /**
+     * Returns every pod of a StatefulSet with claim templates, and one pod of any other workload.
+     */
+    List<Document> copyPods() {
+        Map<String, String> claims =
+                groups.stream()
+                        .flatMap(group -> group.spec().claims().stream())
+                        .distinct()
+                        .collect(
+                                Collectors.toMap(
+                                        claim -> claim,
+                                        claim -> VolumeDrill.claimName(name, claim)));
+        int count =
+                workload.items("spec", "volumeClaimTemplates").isEmpty()
+                        ? 1
+                        : Math.max(1, workload.at("spec", "replicas").asInt(1));
+        return IntStream.range(0, count)
+                .mapToObj(ordinal ->
+                        pod(name + "-" + ordinal, IsolatedPodSpec.of(workload, ordinal, claims)))
+                .toList();
+    }
+
+    private Document pod(String podName, ObjectNode spec) {
+        DrillOptions options = DrillDecider.options(drill);
+        // The kubelet enforces this limit, even if the control cluster cannot reach the member.
+        spec.put("activeDeadlineSeconds", options.timeoutSeconds() + options.keepSeconds());
+        spec.put("automountServiceAccountToken", false).put("terminationGracePeriodSeconds", 1);
+        return object("v1", "Pod", podName, spec);
+    }
+
+    private Document object(String apiVersion, String kind, String objectName, ObjectNode spec) {
+        return Document.empty()
+                .edit(root -> {
+                    root.put("apiVersion", apiVersion).put("kind", kind).set("spec", spec);
+                    root.withObject("/metadata")
+                            .put("namespace", drill.namespace().name())
+                            .put("name", objectName)
+                            .set("labels", Json.tree(labels()));
+                });
+    }
+
+    /**
+     * Lets the member's garbage collector delete the object with its owner, and no controller adopt
+     * it.
+     */
+    static Document ownedBy(Document object, Document owner) {
+        return object.edit(root ->
+                root.withArray("/metadata/ownerReferences")
+                        .addObject()
+                        .put("apiVersion", owner.apiVersion())
+                        .put("kind", owner.kind())
+                        .put("name", owner.name())
+                        .put("uid", owner.uid())
+                        .put("controller", true));
+    }
+
+    private static String groupName(VolumeGroup group) {
+        return GroupName.parse(group.spec().group()).group();
+    }
+}

@@ -1,0 +1,260 @@
+package dev.portolan.replication.controller;
+
+import static dev.portolan.replication.controller.DrillTestbed.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeDrill;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Tests the life of a drill in the control cluster. The test plays the member's agents and
+ * kubelets.
+ */
+class DrillIT {
+    private static final String READY = "{'conditions': [{'type': 'Ready', 'status': 'True'}]}";
+    private static final String KEPT =
+            "'type': 'Drill', 'drill': {'keepSeconds': 60, 'timeoutSeconds': 100}";
+
+    @AutoClose private final DrillTestbed bed = new DrillTestbed();
+
+    @Test
+    void restoresOnEachHostThenStartsAllPodsThenRecordsAndRemovesEverything() {
+        bed.request("d", "'type': 'Drill'");
+        assertThat(bed.writes)
+                .containsExactly(
+                        "+VolumeDrill",
+                        "+NetworkPolicy",
+                        "+PersistentVolumeClaim",
+                        "+PersistentVolumeClaim",
+                        "+Pod",
+                        "+Pod");
+        assertThat(bed.objects("Pod"))
+                .extracting(pod -> pod.at("spec", "affinity").findValue("values").get(0).asText())
+                .containsExactly("node-0", "node-1");
+
+        bed.restored("a", 4, "");
+        assertThat(bed.operation("d").reason()).isEqualTo("Restoring");
+        bed.changeLeader();
+        bed.restored("b", 9, "");
+        List<Document> pods = bed.objects("Pod");
+        assertThat(pods)
+                .extracting(pod -> pod.text("spec", "hostname"))
+                .containsExactly("db-0", "db-1");
+        assertThat(pods)
+                .extracting(pod -> pod.at("spec").findValue("claimName").asText())
+                .isEqualTo(
+                        bed.objects("PersistentVolumeClaim").stream().map(Document::name).toList());
+        assertThat(pods)
+                .allSatisfy(pod -> assertThat(pod.labels()).containsOnlyKeys(VolumeDrill.LABEL));
+
+        bed.setStatus(pods.getFirst(), READY);
+        bed.run(10);
+        assertThat(bed.lastDrill()).isEmpty();
+        bed.setStatus(pods.getLast(), READY);
+        bed.run(2);
+
+        assertThat(bed.operation("d").phase()).isEqualTo(RecoveryOperation.Phase.Succeeded);
+        assertThat(bed.operation("d").message())
+                .isEqualTo("the copy on lon was ready after 12 s, with data that was 9 s old");
+        assertThat(bed.lastDrill()).isEqualTo(bed.operation("d").drill());
+        assertThat(bed.events).containsOnlyOnce("DrillPassed");
+        assertThat(bed.writes).endsWith("-Pod", "-Pod", "-VolumeDrill");
+        assertThat(bed.drillObjects()).isEmpty();
+    }
+
+    @Test
+    void keepsTheCopyForTheRequestedTime() {
+        startCopy().forEach(pod -> bed.setStatus(pod, READY));
+        bed.run(1);
+        bed.run(59);
+        assertThat(bed.operation("d").reason()).isEqualTo("Keeping");
+        assertThat(bed.objects("Pod")).hasSize(2);
+
+        bed.run(1);
+        assertThat(bed.operation("d").reason()).isEqualTo("Completed");
+        assertThat(bed.drillObjects()).isEmpty();
+    }
+
+    @Test
+    void failsWithThePodsReasonAfterTheTimeout() {
+        bed.setStatus(
+                startCopy().getFirst(),
+                "{'containerStatuses': [{'state': {'waiting': {'reason': 'CrashLoopBackOff'}}}]}");
+        bed.run(100);
+        assertThat(bed.lastDrill()).isEmpty();
+        bed.run(1);
+        assertThat(bed.lastDrill().orElseThrow().failure())
+                .endsWith("-0 is not ready: CrashLoopBackOff");
+        bed.run(60);
+        assertThat(bed.operation("d").reason()).isEqualTo("CopyFailed");
+        assertThat(bed.drillObjects()).isEmpty();
+    }
+
+    @Test
+    void startsNoCopyAfterAFailedRestore() {
+        bed.request("d", "'type': 'Drill'");
+        bed.restored("a", 0, "no space left");
+        assertThat(bed.operation("d").message()).endsWith("no space left");
+        assertThat(bed.events).contains("DrillFailed");
+        assertThat(bed.drillObjects()).isEmpty();
+    }
+
+    @Test
+    void createsNoPodWhileTheMemberRefusesThePolicy() {
+        bed.refusedKind = "NetworkPolicy";
+        bed.request("d", KEPT);
+        assertThat(bed.operation("d").message()).contains("exceeded quota");
+        assertThat(bed.objects("Pod")).isEmpty();
+    }
+
+    @Test
+    void waitsForThePodSecurityLabelsOfTheNamespace() {
+        Document namespace =
+                json(
+                        "{'kind': 'Namespace', 'metadata': {'name': 'shop', 'labels':"
+                            + " {'pod-security.kubernetes.io/enforce': 'restricted'}}}");
+        bed.store.put(ResourceKey.of(ResourceType.NAMESPACES, "shop"), namespace);
+        bed.put(json("{'kind': 'Namespace', 'metadata': {'name': 'shop'}}"));
+        bed.request("d", KEPT);
+        assertThat(bed.writes).isEmpty();
+
+        bed.put(namespace);
+        bed.run(1);
+        assertThat(bed.operation("d").reason()).isEqualTo("Restoring");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    {'podSelector': {}, 'egress': [{}]} | NotIsolated
+                    {'podSelector': {}, 'policyTypes': ['Egress']} | Restoring
+                    {'podSelector': {'matchLabels': {'app': 'db'}}, 'egress': [{}]} | Restoring
+                    {'podSelector': {'matchExpressions': [{'key': 'portolan.dev/drill', 'operator': 'DoesNotExist'}]}, 'egress': [{}]} | Restoring
+                    {'podSelector': {'matchExpressions': [{'key': 'portolan.dev/drill', 'operator': 'Exists'}]}, 'egress': [{}]} | Restoring
+                    """)
+    void refusesToRunUnderAPolicyThatOpensAllPods(String spec, String reason) {
+        bed.put(
+                json(
+                        "{'kind': 'NetworkPolicy', 'metadata': {'namespace': 'shop', 'name': 'own'}, 'spec': %s}"
+                                .formatted(spec)));
+        bed.request("d", KEPT);
+        assertThat(bed.operation("d").reason()).isEqualTo(reason);
+    }
+
+    @Test
+    void rejectsWhatCannotBeDrilled() {
+        bed.request("primary", "'type': 'Drill', 'target': 'fra'");
+        bed.request("unknown", "'type': 'Drill', 'target': 'ams'");
+        bed.request("stale", "'type': 'Drill', 'expectedEpoch': 5");
+        bed.put(
+                bed.objects("VolumeGroup")
+                        .getLast()
+                        .edit(root -> root.withObject("/status").put("verified", false)));
+        bed.request("partial", "'type': 'Drill'");
+        bed.edit(
+                DrillTestbed.WORKLOAD,
+                root -> root.withObject("/spec/template/spec").put("hostNetwork", true));
+        bed.request("host", "'type': 'Drill'");
+
+        assertThat(bed.events)
+                .containsExactly(
+                        "InvalidTarget",
+                        "TargetNotReady",
+                        "StaleEpoch",
+                        "NoReplica",
+                        "NotIsolated");
+        assertThat(bed.writes).isEmpty();
+    }
+
+    @Test
+    void rejectsASecondDrill() {
+        bed.request("d", KEPT);
+        bed.request("another", KEPT);
+        assertThat(bed.operation("another").reason()).isEqualTo("Conflict");
+        assertThat(bed.objects("VolumeDrill")).hasSize(1);
+    }
+
+    static Stream<Named<Consumer<DrillTestbed>>> interruptions() {
+        return Stream.of(
+                Named.of("a new grant", DrillTestbed::failOver),
+                Named.of(
+                        "a running move",
+                        bed -> {
+                            bed.request("move", "'type': 'Relocate'");
+                            bed.edit(
+                                    DrillTestbed.operationKey("move"),
+                                    root -> root.withObject("/status").put("phase", "Running"));
+                        }),
+                Named.of(
+                        "the deletion of the application",
+                        bed ->
+                                bed.edit(
+                                        DrillTestbed.APPLICATION,
+                                        root ->
+                                                root.withObject("/metadata")
+                                                        .put(
+                                                                "deletionTimestamp",
+                                                                bed.now.toString()))),
+                Named.of(
+                        "the deletion of the operation",
+                        bed ->
+                                bed.store.write(
+                                        new Write.Delete(
+                                                DrillTestbed.operationKey("d"),
+                                                Optional.empty()))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("interruptions")
+    void removesTheCopyAtOnceAfter(Consumer<DrillTestbed> interruption) {
+        assertThat(startCopy()).hasSize(2);
+        interruption.accept(bed);
+        bed.run(0);
+        assertThat(bed.drillObjects()).isEmpty();
+        assertThat(bed.lastDrill()).isEmpty();
+    }
+
+    @Test
+    void aLaterLeaderCleansAMemberThatWasUnreachable() {
+        startCopy();
+        bed.reachable = false;
+        bed.run(101);
+        bed.changeLeader();
+        bed.run(60);
+        assertThat(bed.operation("d").phase()).isEqualTo(RecoveryOperation.Phase.Failed);
+        assertThat(bed.objects("Pod"))
+                .extracting(pod -> pod.at("spec", "activeDeadlineSeconds").asInt())
+                .containsExactly(160, 160);
+
+        bed.reachable = true;
+        bed.run(61);
+        assertThat(bed.drillObjects()).isEmpty();
+    }
+
+    private List<Document> startCopy() {
+        bed.request("d", KEPT);
+        bed.restored("a", 1, "");
+        bed.restored("b", 1, "");
+        return bed.objects("Pod");
+    }
+}
