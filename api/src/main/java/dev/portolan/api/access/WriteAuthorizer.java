@@ -78,6 +78,7 @@ public final class WriteAuthorizer {
             checkSystemTypeAndNamespace(write.caller(), write.key());
             checkVolumeStatus(write);
             checkVolumeClusters(write);
+            checkHooks(write);
             checkRecoveryOperation(write);
             checkCredentials(write);
             checkPriorityClass(write);
@@ -175,6 +176,19 @@ public final class WriteAuthorizer {
                     PlacePermission.VERB,
                     new ResourceKey(ResourceType.MEMBER_CLUSTERS, write.key().namespace(), cluster),
                     "an application of this name has volumes on " + cluster);
+        }
+    }
+
+    /** Requires the right to change the workload, because hooks run any command in its pods. */
+    private void checkHooks(ObjectWrite write) {
+        if (write.type().equals(ResourceType.PROTECTED_APPLICATIONS)
+                && write.object().has("spec", "hooks")
+                && (write.changes("spec", "hooks") || write.changes("spec", "workload"))) {
+            require(
+                    write,
+                    "update",
+                    ProtectedApplication.read(write.object()).workloadKey(),
+                    "spec.hooks runs commands in its pods");
         }
     }
 

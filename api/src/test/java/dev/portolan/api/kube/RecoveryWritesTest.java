@@ -79,6 +79,25 @@ final class RecoveryWritesTest {
                 .contains("Unsupported value", "Rehearse", "Relocate");
     }
 
+    @Test
+    void hooksNeedTheRightToChangeTheWorkload() {
+        expect(
+                201,
+                "root",
+                "POST",
+                RBAC + "clusterroles",
+                "{'metadata':{'name':'protect'},'rules':[{'verbs':['*'],'apiGroups':['portolan.dev'],'resources':['protectedapplications']}]}");
+        expect(201, "root", "POST", BINDINGS, binding("edda", "protect"));
+        String applications = PORTOLAN_API + "protectedapplications";
+        String hooks = "{'spec':{'hooks':{'before':['sync']}}}";
+        expect(201, "edda", "POST", applications, application("db"));
+        assertThat(expect(403, "edda", "PATCH", applications + "/db", hooks).text("message"))
+                .contains("spec.hooks");
+
+        expect(201, "root", "POST", BINDINGS, binding("edda", "edit"));
+        expect(200, "edda", "PATCH", applications + "/db", hooks);
+    }
+
     private static String failover(String name, String fields) {
         return "{'metadata':{'name':'%s'},'spec':{'application':'db','type':'Failover'%s}}"
                 .formatted(name, fields);

@@ -8,6 +8,7 @@ import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.observe.ObjectCache;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
@@ -19,7 +20,10 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.MemberVolumeApi;
+import dev.portolan.replication.agent.PodCommand;
 import dev.portolan.replication.node.NodeApi;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +45,7 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
     private static final int MAX_CONFLICTS = 4;
 
     private final MemberApi api;
+    private final KubernetesClient client;
     private final ObjectCache groups;
     private final Optional<ObjectCache> pods;
 
@@ -52,6 +57,7 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
      */
     public KubernetesVolumeApi(MemberConnection connection, Optional<String> node) {
         api = connection.api();
+        client = connection.client();
         groups = new ObjectCache(connection, GROUPS, Map.of(), KubernetesVolumeApi::ifReadable);
         pods =
                 node.map(name ->
@@ -114,9 +120,43 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
     }
 
     @Override
+    public Optional<Bytes> claimSize(Namespace namespace, String claim) {
+        return get(new ResourceKey(ResourceType.VOLUME_CLAIMS, namespace, claim))
+                .map(KubernetesVolumeApi::requestedSize);
+    }
+
+    private static Bytes requestedSize(Document claim) {
+        return Bytes.parse(claim.text("spec", "resources", "requests", "storage"));
+    }
+
+    private void grow(ResourceKey key, Document claim, String size) {
+        if (requestedSize(claim).compareTo(Bytes.parse(size)) >= 0) {
+            return;
+        }
+        Document larger =
+                claim.edit(
+                        root -> root.withObject("/spec/resources/requests").put("storage", size));
+        MemberApi.Response response = send("PUT", corePath(key, key.name()), larger, 403, 422);
+        if (!response.isSuccess()) {
+            LOG.warn(
+                    "event=claim-not-grown claim=\"{}\" size={} reason=\"{}\"",
+                    key,
+                    size,
+                    response.message());
+        }
+    }
+
+    @Override
+    public Optional<String> exec(ResourceKey pod, PodCommand command) {
+        return PodExec.run(client, corePath(pod, pod.name()), command);
+    }
+
+    @Override
     public void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage) {
         var key = new ResourceKey(ResourceType.VOLUME_CLAIMS, namespace, storage.claim());
-        if (get(key).isPresent()) {
+        Optional<Document> existing = get(key);
+        if (existing.isPresent()) {
+            grow(key, existing.get(), storage.size());
             return;
         }
         create(
@@ -127,7 +167,9 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
                             claim.withObject("/metadata")
                                     .put("name", storage.claim())
                                     .set("labels", Json.tree(storage.labels()));
-                            ObjectNode spec = claim.withObject("/spec");
+                            ObjectNode spec =
+                                    claim.withObject("/spec")
+                                            .put("volumeMode", storage.volumeMode());
                             storage.accessModes().forEach(spec.putArray("accessModes")::add);
                             spec.withObject("/resources/requests").put("storage", storage.size());
                             if (!storage.storageClass().isEmpty()) {

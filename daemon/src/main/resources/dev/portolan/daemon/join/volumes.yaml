@@ -18,7 +18,8 @@ rules:
   - {apiGroups: [portolan.dev], resources: [volumedrills/status], verbs: [patch]}
   - {apiGroups: [portolan.dev], resources: [volumegroups/status], verbs: [update]}
   - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, delete]}
-  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, create]}
+  - {apiGroups: [""], resources: [pods/exec], verbs: [get, create]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, create, update]}
   - {apiGroups: [""], resources: [persistentvolumes, nodes], verbs: [get]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

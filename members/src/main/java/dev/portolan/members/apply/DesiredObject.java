@@ -20,9 +20,15 @@ import java.util.Set;
  * @param shares the replicas assigned to each target member; 0 for objects without replicas
  * @param isProtected whether its volumes are replicated, so that its pods need the {@link
  *     GateContainer}
+ * @param substituteClasses the ReplicationPolicy's replacements for the storage classes that the
+ *     primary lacks
  */
 public record DesiredObject(
-        StoredObject template, int asked, Map<ClusterName, Integer> shares, boolean isProtected) {
+        StoredObject template,
+        int asked,
+        Map<ClusterName, Integer> shares,
+        boolean isProtected,
+        Map<String, String> substituteClasses) {
     private static final Set<ResourceType> SCALABLE_TYPES =
             Set.of(ResourceType.DEPLOYMENTS, ResourceType.STATEFUL_SETS, ResourceType.REPLICA_SETS);
     private static final Set<ResourceType> WORKLOAD_TYPES =
@@ -35,11 +41,16 @@ public record DesiredObject(
 
     public DesiredObject {
         shares = Map.copyOf(shares);
+        substituteClasses = Map.copyOf(substituteClasses);
     }
 
     /** Creates an object whose volumes are not replicated. */
     public DesiredObject(StoredObject template, int asked, Map<ClusterName, Integer> shares) {
-        this(template, asked, shares, /* isProtected= */ false);
+        this(template, asked, shares, /* isProtected= */ false, Map.of());
+    }
+
+    DesiredObject withProtection(boolean gated, Map<String, String> classes) {
+        return new DesiredObject(template, asked, shares, gated, classes);
     }
 
     public ResourceKey key() {
@@ -82,7 +93,12 @@ public record DesiredObject(
      */
     public Document render(
             StorageClassMap classes, String gateImage, int replicas, FederationUid federation) {
-        Document mapped = classes.applyTo(TemplateSanitizer.sanitize(template.content()));
+        Document sanitized = TemplateSanitizer.sanitize(template.content());
+        Document mapped =
+                classes.applyTo(
+                        substituteClasses.isEmpty()
+                                ? sanitized
+                                : new StorageClassMap(substituteClasses).applyTo(sanitized));
         Document content = gateImage.isEmpty() ? mapped : GateContainer.addTo(mapped, gateImage);
         Document scaled =
                 SCALABLE_TYPES.contains(key().type())

@@ -63,8 +63,12 @@ public record DesiredState(
     /**
      * Marks the workloads of the applications that have a primary. Before that, no volume agent
      * would admit their pods.
+     *
+     * @param substituteClasses returns an application's {@link DesiredObject#substituteClasses}
      */
-    public DesiredState withProtection(List<ProtectedApplication> applications) {
+    public DesiredState withProtection(
+            List<ProtectedApplication> applications,
+            Function<ProtectedApplication, Map<String, String>> substituteClasses) {
         Map<ResourceKey, DesiredObject> marked = new TreeMap<>();
         for (ProtectedApplication application : applications) {
             ProtectedApplication.Target workload = application.spec().workload();
@@ -78,13 +82,23 @@ public record DesiredState(
             if (desired != null
                     && desired.isWorkload()
                     && application.status().primary().isPresent()) {
-                marked.put(
-                        desired.key(),
-                        new DesiredObject(
-                                desired.template(),
-                                desired.asked(),
-                                desired.shares(),
-                                /* isProtected= */ true));
+                Map<String, String> classes = substituteClasses.apply(application);
+                marked.put(desired.key(), desired.withProtection(/* gated= */ true, classes));
+                for (String claim :
+                        desired.template()
+                                .content()
+                                .at("spec", "template", "spec", "volumes")
+                                .findValuesAsText("claimName")) {
+                    DesiredObject found =
+                            byKey.get(
+                                    new ResourceKey(
+                                            ResourceType.VOLUME_CLAIMS,
+                                            application.namespace(),
+                                            claim));
+                    if (found != null) {
+                        marked.put(found.key(), found.withProtection(/* gated= */ false, classes));
+                    }
+                }
             }
         }
         if (marked.isEmpty()) {

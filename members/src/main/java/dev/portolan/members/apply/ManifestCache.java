@@ -19,7 +19,11 @@ public final class ManifestCache {
 
     /** Comparable, so that {@code HashMap} stays fast if the hash codes of names collide. */
     private record CacheKey(
-            ResourceKey key, Map<String, String> storageClasses, String gateImage, int replicas)
+            ResourceKey key,
+            Map<String, String> substituteClasses,
+            Map<String, String> storageClasses,
+            String gateImage,
+            int replicas)
             implements Comparable<CacheKey> {
         @Override
         public int compareTo(CacheKey other) {
@@ -51,6 +55,7 @@ public final class ManifestCache {
         var cacheKey =
                 new CacheKey(
                         desired.key(),
+                        desired.substituteClasses(),
                         storageClasses,
                         desired.isProtected() ? gateImage : "",
                         replicas);

@@ -18,6 +18,7 @@ import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.workload.ServiceRef;
 
 import org.slf4j.Logger;
@@ -143,7 +144,8 @@ public record FederationSnapshot(
                                         .flatMap(object ->
                                                 tryParse(object, ProtectedApplication::read)
                                                         .stream())
-                                        .toList());
+                                        .toList(),
+                                application -> substituteClasses(application, store, members));
         desiredState = withDrills(desiredState, store, placements);
         return new FederationSnapshot(
                 members,
@@ -187,6 +189,35 @@ public record FederationSnapshot(
             }
         }
         return extended;
+    }
+
+    /** Returns the storage classes that an application's policy maps, as its primary needs them. */
+    private static Map<String, String> substituteClasses(
+            ProtectedApplication application,
+            ResourceStore store,
+            Map<ClusterName, Member> members) {
+        Optional<MemberCluster> primary =
+                application.status().workloadMember().map(members::get).map(Member::cluster);
+        Map<String, String> classes = new HashMap<>();
+        store
+                .get(
+                        ResourceKey.of(
+                                ResourceType.REPLICATION_POLICIES, application.spec().policyRef()),
+                        ReadConsistency.LOCAL)
+                .stream()
+                .flatMap(object -> tryParse(object, ReplicationPolicy::read).stream())
+                .findAny()
+                .map(ReplicationPolicy::spec)
+                .filter(_ -> primary.isPresent())
+                .ifPresent(policy ->
+                        policy.storageClassMap()
+                                .keySet()
+                                .forEach(name ->
+                                        classes.put(
+                                                name,
+                                                policy.storageClassOn(
+                                                        primary.orElseThrow(), name))));
+        return classes;
     }
 
     private static List<StoredObject> listAll(ResourceStore store, ResourceType type) {

@@ -62,10 +62,13 @@ class DesiredStateTest {
                 stored(ResourceType.DEPLOYMENTS, deployment("web", 1), 1));
         DesiredState placed = desiredStateOf(placement("web", "fra", 1));
 
-        assertThat(initContainers(placed.withProtection(protectionOfWeb("{}")), "gate:1"))
+        assertThat(
+                        initContainers(
+                                placed.withProtection(protectionOfWeb("{}"), _ -> Map.of()),
+                                "gate:1"))
                 .isEmpty();
         DesiredState protectedState =
-                placed.withProtection(protectionOfWeb("{\"primary\": \"fra\"}"));
+                placed.withProtection(protectionOfWeb("{\"primary\": \"fra\"}"), _ -> Map.of());
         assertThat(initContainers(protectedState, "gate:1")).containsExactly("gate:1");
         assertThat(initContainers(protectedState, ""))
                 .as("in a member without a volume agent")

@@ -385,4 +385,15 @@ public record MemberCluster(
                 .map(Condition::lastTransitionTime)
                 .findFirst();
     }
+
+    /**
+     * Returns the member's storage class for a name of the federation, through {@code
+     * spec.storageClasses}. An empty name stands for the default class.
+     */
+    public Optional<MemberStorageClass> storageClass(String federationName) {
+        String mapped = spec.storageClasses().getOrDefault(federationName, federationName);
+        return status.storage().stream()
+                .filter(offer -> mapped.isEmpty() ? offer.isDefault() : offer.name().equals(mapped))
+                .findFirst();
+    }
 }

@@ -27,6 +27,19 @@ public record GroupName(Namespace namespace, String application, String group)
         return new GroupName(Namespace.of(parts.get(0)), parts.get(1), parts.get(2));
     }
 
+    /**
+     * Returns the group for one pod of a StatefulSet: this one for the first pod, and {@code
+     * GROUP.INDEX} for the others. The name of a declared group has no dot.
+     */
+    public GroupName forPod(int index) {
+        return index == 0 ? this : new GroupName(namespace, application, group + "." + index);
+    }
+
+    /** Returns true for a group that ends when its StatefulSet is scaled down. */
+    public boolean belongsToFurtherPod() {
+        return group.contains(".");
+    }
+
     @Override
     public int compareTo(GroupName other) {
         return toString().compareTo(other.toString());

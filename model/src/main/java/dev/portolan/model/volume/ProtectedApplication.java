@@ -6,12 +6,15 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -43,6 +46,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             String policyRef,
             Target workload,
             List<Group> groups,
+            Optional<SnapshotHooks> hooks,
             Optional<ClusterName> preferredMember,
             int priority,
             List<String> dependsOn,
@@ -53,6 +57,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                             ? List.of(new Group("default", LabelSelector.EVERYTHING))
                             : List.copyOf(groups);
             preferredMember = preferredMember == null ? Optional.empty() : preferredMember;
+            hooks = hooks == null ? Optional.empty() : hooks;
             dependsOn = Json.listOrEmpty(dependsOn);
             discardDivergences = Json.listOrEmpty(discardDivergences);
         }
@@ -264,11 +269,24 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             Generation generation,
             Optional<Instant> cutTime,
             Optional<Long> lagSeconds,
-            boolean verified) {
+            boolean verified,
+            SnapshotConsistency consistency) {
         public Replica {
             generation = generation == null ? Generation.NONE : generation;
             cutTime = cutTime == null ? Optional.empty() : cutTime;
             lagSeconds = lagSeconds == null ? Optional.empty() : lagSeconds;
+            consistency = consistency == null ? SnapshotConsistency.Crash : consistency;
+        }
+
+        /** Returns the state of a member whose copy is not described further. */
+        public static Replica withoutSnapshot(ClusterName member, boolean verified) {
+            return new Replica(
+                    member,
+                    Generation.NONE,
+                    Optional.empty(),
+                    Optional.empty(),
+                    verified,
+                    SnapshotConsistency.Crash);
         }
     }
 
@@ -325,6 +343,16 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         return type == RecoveryOperation.Type.Failback
                 ? "the application has no preferred member and has never moved"
                 : "no ready member holds a complete copy";
+    }
+
+    /** Returns the key of the workload, whose plural is its kind with an s. */
+    public ResourceKey workloadKey() {
+        Target workload = spec.workload();
+        var type =
+                new ResourceType(
+                        ResourceType.groupOf(workload.apiVersion()),
+                        workload.kind().toLowerCase(Locale.ROOT) + "s");
+        return new ResourceKey(type, namespace, workload.name());
     }
 
     public GroupName groupName(Group group) {

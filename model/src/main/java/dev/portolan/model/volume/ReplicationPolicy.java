@@ -1,5 +1,6 @@
 package dev.portolan.model.volume;
 
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 
@@ -24,7 +25,7 @@ public record ReplicationPolicy(String name, Spec spec) {
      * @param replicas the number of copies in addition to the primary
      * @param spreadBy the failure domain that the primary and the copies must not share: {@code
      *     region}, {@code provider} or {@code cluster}
-     * @param storageClassMap maps the source's storage classes to the copy's, if they differ
+     * @param storageClassMap the replacement for a storage class, in the members that lack it
      * @param bandwidthLimit the bytes per second that each group may send to each copy, such as
      *     {@code 50Mi}
      */
@@ -63,6 +64,13 @@ public record ReplicationPolicy(String name, Spec spec) {
         public MoverSettings moverSettings() {
             return new MoverSettings(
                     retention, bandwidthLimit.map(limit -> Bytes.parse(limit).value()).orElse(0L));
+        }
+
+        /** Returns a storage class, or its replacement if the member lacks it. */
+        public String storageClassOn(MemberCluster member, String federationClass) {
+            return member.storageClass(federationClass).isPresent()
+                    ? federationClass
+                    : storageClassMap.getOrDefault(federationClass, federationClass);
         }
 
         public Duration rpoDuration() {

@@ -2,6 +2,7 @@ package dev.portolan.model.volume;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -69,6 +70,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             long renewed,
             Optional<ClusterName> primary,
             List<ClaimStorage> storage,
+            Workload workload,
             Optional<LeaseTerms> lease,
             List<Epoch> discardDivergences,
             MoverSettings mover) {
@@ -79,6 +81,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             sendTo = Json.listOrEmpty(sendTo);
             primary = primary == null ? Optional.empty() : primary;
             storage = Json.listOrEmpty(storage);
+            workload = workload == null ? Workload.DEFAULT : workload;
             discardDivergences = Json.listOrEmpty(discardDivergences);
             mover = mover == null ? MoverSettings.DEFAULT : mover;
             lease = lease == null ? Optional.empty() : lease;
@@ -98,6 +101,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     0,
                     Optional.empty(),
                     List.of(),
+                    Workload.DEFAULT,
                     Optional.empty(),
                     List.of(),
                     MoverSettings.DEFAULT);
@@ -116,6 +120,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     renewed,
                     primary,
                     storage,
+                    workload,
                     lease,
                     discardDivergences,
                     mover);
@@ -134,6 +139,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     renewed,
                     newPrimary,
                     storage,
+                    workload,
                     lease,
                     discardDivergences,
                     mover);
@@ -152,10 +158,36 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     newRenewed,
                     primary,
                     storage,
+                    workload,
                     newLease,
                     discardDivergences,
                     mover);
         }
+    }
+
+    /**
+     * The facts about the application's pods that a primary needs for its snapshots.
+     *
+     * @param scaledToZero whether the workload has no pod, so that the agent must mount the claims
+     */
+    public record Workload(boolean scaledToZero, Optional<SnapshotHooks> hooks) {
+        public static final Workload DEFAULT = new Workload(false, Optional.empty());
+
+        public Workload {
+            hooks = hooks == null ? Optional.empty() : hooks;
+        }
+    }
+
+    /** The definition from which a claim is made. */
+    public enum ClaimSource {
+        /** A StatefulSet's claim template. One pod uses the claim. */
+        Template,
+        /**
+         * A PersistentVolumeClaim in the control cluster, which is propagated with the workload.
+         */
+        Propagated,
+        /** A PersistentVolumeClaim that was created in the first primary. */
+        Member
     }
 
     /** The address at which a member's agent receives snapshots or lease requests. */
@@ -166,13 +198,16 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      *
      * @param storageClass the member's name for the class; empty for its default
      * @param size a Kubernetes quantity, such as {@code 1Gi}
+     * @param volumeMode {@code Filesystem} or {@code Block}
      */
     public record ClaimStorage(
             String claim,
             String storageClass,
             String size,
             List<String> accessModes,
-            Map<String, String> labels) {
+            Map<String, String> labels,
+            String volumeMode,
+            ClaimSource source) {
         public ClaimStorage {
             requireClaimName(claim);
             storageClass = storageClass == null ? "" : storageClass;
@@ -182,6 +217,39 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                             ? List.of("ReadWriteOnce")
                             : List.copyOf(accessModes);
             labels = Json.mapOrEmpty(labels);
+            volumeMode = volumeMode == null ? "Filesystem" : volumeMode;
+            source = source == null ? ClaimSource.Template : source;
+        }
+
+        /** Creates the template of a StatefulSet's claim with a file system. */
+        public ClaimStorage(
+                String claim,
+                String storageClass,
+                String size,
+                List<String> accessModes,
+                Map<String, String> labels) {
+            this(
+                    claim,
+                    storageClass,
+                    size,
+                    accessModes,
+                    labels,
+                    "Filesystem",
+                    ClaimSource.Template);
+        }
+
+        /** Returns this template with a member's storage class, and at least the given size. */
+        public ClaimStorage adapted(String memberClass, Bytes minSize) {
+            return new ClaimStorage(
+                    claim,
+                    memberClass,
+                    minSize.compareTo(Bytes.parse(size)) > 0
+                            ? Long.toString(minSize.value())
+                            : size,
+                    accessModes,
+                    labels,
+                    volumeMode,
+                    source);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.portolan.model.volume.VolumeGroup.TargetProgress;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param writable whether the agent currently allows writes
  * @param generation the number of the latest complete snapshot in this member
  * @param cutTime the time at which the primary took that snapshot
+ * @param claimBytes on a primary, the size that each claim requests now
  * @param sent on a primary, the latest generation that each target has acknowledged
  * @param receiverPort the port on which the agent receives snapshots
  * @param message the reason why the agent cannot perform its role; otherwise empty
@@ -30,6 +32,8 @@ public record VolumeGroupStatus(
         Generation generation,
         Optional<Instant> cutTime,
         boolean verified,
+        SnapshotConsistency consistency,
+        Map<String, Long> claimBytes,
         List<TargetProgress> sent,
         int receiverPort,
         String message,
@@ -46,6 +50,8 @@ public record VolumeGroupStatus(
                     Generation.NONE,
                     Optional.empty(),
                     false,
+                    SnapshotConsistency.Crash,
+                    Map.of(),
                     List.of(),
                     0,
                     "",
@@ -60,6 +66,8 @@ public record VolumeGroupStatus(
         epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
         generation = generation == null ? Generation.NONE : generation;
         cutTime = cutTime == null ? Optional.empty() : cutTime;
+        consistency = consistency == null ? SnapshotConsistency.Crash : consistency;
+        claimBytes = Json.mapOrEmpty(claimBytes);
         sent = Json.listOrEmpty(sent);
         divergences = Json.listOrEmpty(divergences);
         message = message == null ? "" : message;
@@ -77,6 +85,8 @@ public record VolumeGroupStatus(
                 generation,
                 cutTime,
                 verified,
+                consistency,
+                claimBytes,
                 sent,
                 receiverPort,
                 message,
@@ -99,6 +109,8 @@ public record VolumeGroupStatus(
                 newGeneration,
                 newCutTime,
                 newVerified,
+                consistency,
+                claimBytes,
                 sent,
                 receiverPort,
                 message,
@@ -117,6 +129,8 @@ public record VolumeGroupStatus(
                 generation,
                 cutTime,
                 verified,
+                consistency,
+                claimBytes,
                 newSent,
                 newReceiverPort,
                 message,
@@ -135,6 +149,8 @@ public record VolumeGroupStatus(
                 generation,
                 cutTime,
                 verified,
+                consistency,
+                claimBytes,
                 sent,
                 receiverPort,
                 newMessage,
@@ -153,6 +169,8 @@ public record VolumeGroupStatus(
                 generation,
                 cutTime,
                 verified,
+                consistency,
+                claimBytes,
                 sent,
                 receiverPort,
                 message,
@@ -171,6 +189,8 @@ public record VolumeGroupStatus(
                 generation,
                 cutTime,
                 verified,
+                consistency,
+                claimBytes,
                 sent,
                 receiverPort,
                 message,
@@ -189,6 +209,8 @@ public record VolumeGroupStatus(
                 generation,
                 cutTime,
                 verified,
+                consistency,
+                claimBytes,
                 sent,
                 receiverPort,
                 message,

@@ -57,6 +57,7 @@ class RecoveryOrderTest {
                         workload,
                         List.of(),
                         Optional.empty(),
+                        Optional.empty(),
                         priority,
                         List.of(dependsOn),
                         List.of()),

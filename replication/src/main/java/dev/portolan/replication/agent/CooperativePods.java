@@ -1,6 +1,7 @@
 package dev.portolan.replication.agent;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -31,6 +32,11 @@ final class CooperativePods implements PodFence {
 
     @Override
     public void stop(GroupClaims group) {}
+
+    @Override
+    public Optional<String> exec(GroupClaims group, PodCommand command) {
+        return Optional.of("simulated pods run no commands");
+    }
 
     @Override
     public Frozen freeze(GroupClaims group) {

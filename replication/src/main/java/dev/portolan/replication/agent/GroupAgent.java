@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.SnapshotConsistency;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
@@ -157,6 +158,7 @@ final class GroupAgent {
     /** Applies the spec, runs the next action, and returns the status message. */
     private String apply(VolumeGroup volumeGroup) {
         ledger.update(ledger.get().applySpec(volumeGroup.spec()));
+        pods.followHooks(volumeGroup.spec());
         return engine.runNextAction(volumeGroup);
     }
 
@@ -221,9 +223,13 @@ final class GroupAgent {
                 newest.map(manifest -> manifest.id().number()).orElse(Generation.NONE),
                 newest.map(GenerationManifest::snapshotTime),
                 newest.isPresent() && engine.hasUsableCopy(),
+                newest.filter(GenerationManifest::applicationConsistent).isPresent()
+                        ? SnapshotConsistency.Application
+                        : SnapshotConsistency.Crash,
+                pods.claimBytes(),
                 replicator.acknowledged(),
                 receiverPort,
-                message.isEmpty() ? denial.orElse("") : message,
+                message.isEmpty() ? denial.orElseGet(pods::hookProblem) : message,
                 newest.map(manifest -> manifest.id().epoch()).orElse(Epoch.NONE),
                 current.stepDown(),
                 0,

@@ -5,19 +5,23 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.replication.generation.WritePause;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * Makes the pods of one volume group obey its write gate: they run while it permits writes, and are
  * stopped before the member gives up its role. {@link #armWatchdog} and {@link #admitWaiting} have
- * a thread each, so that a slow API server or snapshot never delays the watchdog. The other methods
- * need the lock of the {@link GroupAgent}.
+ * a thread each, so that a slow API server or snapshot never delays the watchdog. So has {@link
+ * #measureClaims}. The other methods that act need the lock of the {@link GroupAgent}.
  */
 final class GroupPods {
     private final AgentPorts ports;
     private final PodFence fence;
     private final GroupWriteGate gate;
+    private final HookRunner hooks;
     private volatile boolean draining;
+    private volatile Map<String, Long> claimBytes = Map.of();
 
     /** The epoch whose promotion needed the workload's pod. */
     private volatile Optional<Epoch> awaitedIn = Optional.empty();
@@ -26,6 +30,7 @@ final class GroupPods {
         this.ports = ports;
         this.gate = gate;
         fence = ports.node().pods();
+        hooks = new HookRunner(fence::exec);
     }
 
     void armWatchdog() {
@@ -83,13 +88,14 @@ final class GroupPods {
     /** Returns the reason why a snapshot cannot be restored into the claims yet. */
     Optional<String> awaitForRestore() {
         PodFence.Pods pods = fence.inspect(claims());
-        if (!pods.present()) {
+        boolean mounted = pods.present() && areMounted();
+        if (!mounted) {
             awaitedIn = Optional.of(gate.fence().ledger().epochSeen());
         }
         if (!pods.unguarded().isEmpty()) {
             return Optional.of("cannot restore: " + pods.unguarded());
         }
-        return pods.present() && pods.idle()
+        return mounted && pods.idle()
                 ? Optional.empty()
                 : Optional.of("waiting for the workload's pod to mount the claims");
     }
@@ -98,16 +104,49 @@ final class GroupPods {
      * Returns the reason why the claims cannot be read yet, and has them mounted if no pod does.
      */
     Optional<String> awaitForReading() {
+        if (areMounted()) {
+            return Optional.empty();
+        }
+        fence.keepMounted(claims(), true);
+        return Optional.of("waiting for a pod to mount the claims");
+    }
+
+    private boolean areMounted() {
         GroupClaims claims = claims();
-        if (claims.claims().stream()
+        return claims.claims().stream()
                 .allMatch(claim ->
                         ports.directories()
                                 .directory(claims.name().namespace(), claim)
-                                .isPresent())) {
-            return Optional.empty();
+                                .isPresent());
+    }
+
+    /** Takes a primary's hooks from its spec, and completes those of an interrupted snapshot. */
+    void followHooks(VolumeGroup.Spec spec) {
+        boolean runs = gate.fence().ledger().isWriter() && !spec.workload().scaledToZero();
+        hooks.configure(spec.workload().hooks().filter(_ -> runs));
+        hooks.finish(claims());
+    }
+
+    String hookProblem() {
+        return hooks.problem();
+    }
+
+    /** Reads the sizes of a writer's claims, which a user may have raised in the member. */
+    void measureClaims() {
+        GroupClaims claims = claims();
+        Map<String, Long> sizes = new HashMap<>();
+        if (gate.fence().ledger().isWriter()) {
+            for (String claim : claims.claims()) {
+                ports.member()
+                        .claimSize(claims.name().namespace(), claim)
+                        .ifPresent(size -> sizes.put(claim, size.value()));
+            }
         }
-        fence.keepMounted(claims, true);
-        return Optional.of("waiting for a pod to mount the claims");
+        claimBytes = Map.copyOf(sizes);
+    }
+
+    Map<String, Long> claimBytes() {
+        return claimBytes;
     }
 
     /** Ends what {@link #awaitForReading} started. */
@@ -115,17 +154,23 @@ final class GroupPods {
         fence.keepMounted(claims(), false);
     }
 
-    /** Stops all writes for a snapshot. The result must be closed on the same thread. */
+    /**
+     * Stops all writes for a snapshot, between the application's hooks. The result must be closed
+     * on the same thread.
+     */
     WritePause.Paused pause() {
+        boolean prepared = hooks.prepare(claims());
         WritePause.Paused closedGate = gate.pauseWrites();
         try {
             PodFence.Frozen frozen = fence.freeze(claims());
-            return WritePause.crashConsistent(
+            return WritePause.paused(
                     closedGate.since(),
+                    prepared,
                     () -> {
                         try (closedGate) {
                             frozen.close();
                         }
+                        hooks.finish(claims());
                     });
         } catch (RuntimeException e) {
             closedGate.close();

@@ -15,6 +15,7 @@ import java.util.Optional;
 /** Runs the loops of a volume group that this node hosts, and publishes its status. */
 final class HostedGroup implements AutoCloseable {
     private static final Duration POD_INTERVAL = Duration.ofMillis(200);
+    private static final int POLLS_PER_CLAIM_CHECK = 20;
 
     private final GroupEnvironment environment;
     private final GenerationStore store;
@@ -43,6 +44,10 @@ final class HostedGroup implements AutoCloseable {
         loops.repeat("lease", agent.leaseRenewer()::followTerms);
         loops.every("watchdog", POD_INTERVAL, agent.pods()::armWatchdog);
         loops.every("admission", POD_INTERVAL, agent.pods()::admitWaiting);
+        loops.every(
+                "claims",
+                pollInterval.multipliedBy(POLLS_PER_CLAIM_CHECK),
+                agent.pods()::measureClaims);
         loops.every("reconcile", pollInterval, agent::reconcile);
         loops.every("status", pollInterval, this::publishStatus);
     }

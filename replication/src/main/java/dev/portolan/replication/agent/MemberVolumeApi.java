@@ -1,5 +1,6 @@
 package dev.portolan.replication.agent;
 
+import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
@@ -42,6 +43,12 @@ public interface MemberVolumeApi {
      */
     Optional<Instant> nodeDownSince(String node);
 
-    /** Creates the PersistentVolumeClaim unless it exists. */
+    /** Returns the size that a PersistentVolumeClaim requests, or empty if it does not exist. */
+    Optional<Bytes> claimSize(Namespace namespace, String claim);
+
+    /**
+     * Creates the PersistentVolumeClaim, or grows it if it is smaller. A refused expansion is only
+     * logged, because the content may fit anyway.
+     */
     void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage);
 }

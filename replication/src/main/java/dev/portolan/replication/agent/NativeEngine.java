@@ -48,6 +48,9 @@ final class NativeEngine implements ReplicationEngine {
                         handover.createClaims(volumeGroup);
                         yield pods.awaitForRestore();
                     }
+                    case AgentAction.ServeAsPrimary _
+                            when volumeGroup.spec().workload().scaledToZero() ->
+                            pods.awaitForReading();
                     case AgentAction.StepDown _ when !current.hasSteppedDown() ->
                             pods.awaitForReading();
                     case AgentAction.PreserveDivergence _

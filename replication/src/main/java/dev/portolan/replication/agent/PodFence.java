@@ -1,6 +1,7 @@
 package dev.portolan.replication.agent;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -54,6 +55,12 @@ public interface PodFence {
 
     /** Kills the pods, and returns when their processes are gone. Needs no API server. */
     void stop(GroupClaims group);
+
+    /**
+     * Runs a command in each running pod, and returns the reason why it failed or timed out in one,
+     * or that none runs. Needs the API server.
+     */
+    Optional<String> exec(GroupClaims group, PodCommand command);
 
     /** Freezes the pods' processes, and returns when none of them is in a write. */
     Frozen freeze(GroupClaims group);

@@ -33,10 +33,12 @@ final class VolumeHandover {
         this.generations = generations;
     }
 
-    /** Creates the claims that do not exist yet. */
+    /** Creates or grows the claims, except for those that arrive with the workload. */
     void createClaims(VolumeGroup volumeGroup) {
         for (VolumeGroup.ClaimStorage storage : volumeGroup.spec().storage()) {
-            ports.member().ensureClaim(volumeGroup.namespace(), storage);
+            if (storage.source() != VolumeGroup.ClaimSource.Propagated) {
+                ports.member().ensureClaim(volumeGroup.namespace(), storage);
+            }
         }
     }
 

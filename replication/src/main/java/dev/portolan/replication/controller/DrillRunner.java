@@ -1,7 +1,5 @@
 package dev.portolan.replication.controller;
 
-import org.slf4j.Logger;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
@@ -35,6 +33,7 @@ import dev.portolan.replication.operation.OperationUpdate;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationViewReader;
 
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.InstantSource;
@@ -131,7 +130,8 @@ final class DrillRunner {
                 return;
             }
             ApplicationView view =
-                    reader.read(ProtectedApplication.readWithinLimits(application.content()));
+                    reader.read(ProtectedApplication.readWithinLimits(application.content()))
+                            .view();
             Optional<RecoveryOperation> running =
                     drills.stream().filter(drill -> drill.drillMember().isPresent()).findFirst();
             running.ifPresent(drill -> advance(drill, view, Optional.empty(), term));
@@ -150,8 +150,7 @@ final class DrillRunner {
 
     private void advance(
             RecoveryOperation drill, ApplicationView view, Optional<String> other, Term term) {
-        Optional<Document> workload =
-                template(ApplicationViewReader.workloadKey(view.application()));
+        Optional<Document> workload = template(view.application().workloadKey());
         Status next =
                 DrillDecider.decide(drill, view, workload, other, clock.instant())
                         .orElseGet(() -> step(drill, view, workload.orElseThrow(), term));

@@ -96,7 +96,7 @@ final class ProtectionFinalizer {
     private boolean awaitRelease(
             StoredObject stored, ApplicationView view, Term term, Instant now) {
         ProtectedApplication.Status status = view.application().status();
-        ResourceKey workload = ApplicationViewReader.workloadKey(view.application());
+        ResourceKey workload = view.application().workloadKey();
         // An application on hold never acted on the grants that it inherited.
         Optional<String> wait =
                 StaleVolumeCheck.isOnHold(status)
@@ -132,7 +132,9 @@ final class ProtectionFinalizer {
 
     private void release(StoredObject stored, ApplicationView view, Term term) {
         for (GroupView group : view.groups()) {
-            if (group.grant().isPresent() && !releaseGrant(group.grant().get(), term)) {
+            if (group.grant().isPresent()
+                    && !releaseGrant(
+                            group.grant().get(), "the ProtectedApplication was deleted", term)) {
                 return;
             }
         }
@@ -147,9 +149,7 @@ final class ProtectionFinalizer {
                             + "; delete them there, or the workload may one day start from them");
         }
         for (GroupView group : view.groups()) {
-            deleteVolumeGroups(group, term);
-            store.get(VolumeGroup.leaseKey(group.name()), ReadConsistency.LOCAL)
-                    .ifPresent(this::delete);
+            deleteObjects(group, term);
         }
         List<String> others =
                 finalizers(stored.content()).stream()
@@ -165,8 +165,38 @@ final class ProtectionFinalizer {
         }
     }
 
-    private boolean releaseGrant(Grant grant, Term term) {
-        String reason = GrantCause.RELEASE.formatReason("the ProtectedApplication was deleted");
+    /**
+     * Ends the protection of the groups whose pods a scale-down has removed. Returns false if a
+     * grant has changed meanwhile.
+     */
+    boolean releaseSurplus(StoredObject stored, List<GroupView> surplus, Term term) {
+        for (GroupView group : surplus) {
+            if (group.grant().isPresent()) {
+                Grant grant = group.grant().get();
+                if (!releaseGrant(grant, "the workload was scaled down", term)) {
+                    return false;
+                }
+                events.record(
+                        stored,
+                        Severity.Normal,
+                        "GroupReleased",
+                        "the workload was scaled down, so group %s is no longer protected; its claims stay on %s"
+                                .formatted(group.name().group(), grant.primary()));
+                LOG.info("event=group-released group={} reason=\"scale-down\"", group.name());
+            }
+            deleteObjects(group, term);
+        }
+        return true;
+    }
+
+    private void deleteObjects(GroupView group, Term term) {
+        deleteVolumeGroups(group, term);
+        store.get(VolumeGroup.leaseKey(group.name()), ReadConsistency.LOCAL)
+                .ifPresent(this::delete);
+    }
+
+    private boolean releaseGrant(Grant grant, String cause, Term term) {
+        String reason = GrantCause.RELEASE.formatReason(cause);
         return epochs.raise(
                         grant.group(),
                         grant.epoch(),

@@ -29,8 +29,8 @@ import java.util.Map;
 
 /**
  * Deletes the VolumeGroups that were left on members which were unreachable when their application
- * was deleted. Only a released grant justifies that: a missing application alone does not, because
- * a control cluster that was restored from a backup may lack it.
+ * was deleted or scaled down. Only a released grant justifies that: a missing application alone
+ * does not, because a control cluster that was restored from a backup may lack it.
  */
 final class ReleasedGroupSweeper {
     private static final Logger LOG = LoggerFactory.getLogger(ReleasedGroupSweeper.class);
@@ -84,7 +84,8 @@ final class ReleasedGroupSweeper {
                             ResourceType.PROTECTED_APPLICATIONS,
                             group.namespace(),
                             group.application());
-            if (store.get(application, ReadConsistency.LOCAL).isEmpty()
+            if ((group.belongsToFurtherPod()
+                            || store.get(application, ReadConsistency.LOCAL).isEmpty())
                     && epochs.current(group)
                             .filter(Grant::isReleased)
                             .filter(grant -> spec.epoch().compareTo(grant.epoch()) < 0)

@@ -220,9 +220,11 @@ public final class ReplicationController implements AutoCloseable {
 
     private void reconcile(StoredObject stored, Term term) {
         try {
-            ApplicationView view =
+            ApplicationViewReader.Result read =
                     reader.read(ProtectedApplication.readWithinLimits(stored.content()));
-            if (!finalizer.prepare(stored, view, term, clock.instant())) {
+            ApplicationView view = read.view();
+            if (!finalizer.releaseSurplus(stored, read.surplus(), term)
+                    || !finalizer.prepare(stored, view, term, clock.instant())) {
                 return;
             }
             ReplicationReconciler.Result result =

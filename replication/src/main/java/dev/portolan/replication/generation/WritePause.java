@@ -31,6 +31,11 @@ public interface WritePause {
 
     /** Returns a pause in progress for which the application did not prepare. */
     static Paused crashConsistent(Instant since, Runnable resume) {
+        return paused(since, /* prepared= */ false, resume);
+    }
+
+    /** Returns a pause in progress, which is application-consistent if a hook has prepared it. */
+    static Paused paused(Instant since, boolean prepared, Runnable resume) {
         return new Paused() {
             @Override
             public Instant since() {
@@ -39,7 +44,7 @@ public interface WritePause {
 
             @Override
             public boolean applicationConsistent() {
-                return false;
+                return prepared;
             }
 
             @Override

@@ -67,6 +67,8 @@ public final class StaleVolumeCheck {
     private static Optional<String> claimsOnLastPrimary(ApplicationView view, GroupView group) {
         return group.released()
                 .map(Grant::primary)
+                // A pod that returns after a scale-down starts from whatever claim its member has.
+                .filter(_ -> !group.name().belongsToFurtherPod())
                 .filter(last ->
                         view.placedCluster().filter(placed -> !placed.equals(last)).isPresent())
                 .filter(last -> holdsClaims(view, group, last))

@@ -11,6 +11,7 @@ import dev.portolan.model.volume.GateContainer;
 import dev.portolan.replication.agent.GroupClaims;
 
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * The idle pod that makes the kubelet mount a group's claims after the workload has left the
@@ -30,7 +31,7 @@ record HolderPod(String node, String image) {
         return new ResourceKey(ResourceType.PODS, group.name().namespace(), NAME_PREFIX + digest);
     }
 
-    Document manifest(GroupClaims group) {
+    Document manifest(GroupClaims group, Predicate<String> isBlock) {
         return Document.empty()
                 .edit(root -> {
                     root.put("apiVersion", "v1").put("kind", "Pod");
@@ -47,12 +48,20 @@ record HolderPod(String node, String image) {
                                 .put("name", "claim-" + i)
                                 .putObject("persistentVolumeClaim")
                                 .put("claimName", group.claims().get(i));
-                        container
-                                .withArray("/volumeMounts")
-                                .addObject()
-                                .put("name", "claim-" + i)
-                                .put("mountPath", "/claims/" + i)
-                                .put("readOnly", true);
+                        if (isBlock.test(group.claims().get(i))) {
+                            container
+                                    .withArray("/volumeDevices")
+                                    .addObject()
+                                    .put("name", "claim-" + i)
+                                    .put("devicePath", "/claims/" + i);
+                        } else {
+                            container
+                                    .withArray("/volumeMounts")
+                                    .addObject()
+                                    .put("name", "claim-" + i)
+                                    .put("mountPath", "/claims/" + i)
+                                    .put("readOnly", true);
+                        }
                     }
                 });
     }

@@ -3,6 +3,7 @@ package dev.portolan.replication.node;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.agent.PodCommand;
 
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,9 @@ public interface NodeApi {
     List<VolumeGroup> listGroups();
 
     Optional<Document> get(ResourceKey key);
+
+    /** Runs a command in a pod, and returns the reason why it failed or timed out there. */
+    Optional<String> exec(ResourceKey pod, PodCommand command);
 
     /** Creates an object unless it exists. */
     void create(ResourceKey key, Document object);

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds the directory at which the kubelet has mounted a claim on this node. A claim counts as
- * mounted only while a pod that uses it has processes: before and after, the same path may be an
- * empty directory of the node. Thread-safe.
+ * Finds the directory or block device at which the kubelet has mounted a claim on this node. A
+ * claim counts as mounted only while a pod that uses it has processes: before and after, the same
+ * path may be an empty directory of the node. Thread-safe.
  */
 public final class NodeClaimMounts implements ClaimMounts {
     private record Mount(PodCgroup pod, String claim) {}
@@ -67,17 +67,22 @@ public final class NodeClaimMounts implements ClaimMounts {
                         .orElseThrow(() ->
                                 new ReplicationException(
                                         "claim " + claim + " is not bound to a volume"));
-        if (volume.text("spec", "volumeMode").equals("Block")) {
-            throw new ReplicationException(
-                    "claim " + claim + " is a raw block volume, which cannot be replicated yet");
-        }
+        boolean isBlock = volume.text("spec", "volumeMode").equals("Block");
         if (volume.has("spec", "hostPath")) {
             return node.resolve(volume.text("spec", "hostPath", "path"));
         }
-        Path plugins = node.resolve(node.kubeletDirectory() + "/pods/" + pod.uid() + "/volumes");
+        Path plugins =
+                node.resolve(
+                        node.kubeletDirectory()
+                                + "/pods/"
+                                + pod.uid()
+                                + (isBlock ? "/volumeDevices" : "/volumes"));
         // The other directories hold ConfigMaps and the like, under names that the tenant chooses.
         for (String plugin : List.of("csi", "local-volume", "nfs", "iscsi", "fc")) {
             Path directory = plugins.resolve("kubernetes.io~" + plugin).resolve(name);
+            if (isBlock && Files.isSymbolicLink(directory)) {
+                return node.followLinks(directory);
+            }
             if (Files.isDirectory(directory)) {
                 return plugin.equals("csi") ? directory.resolve("mount") : directory;
             }

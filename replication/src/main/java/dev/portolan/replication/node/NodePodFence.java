@@ -1,9 +1,12 @@
 package dev.portolan.replication.node;
 
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.GroupClaims;
+import dev.portolan.replication.agent.PodCommand;
 import dev.portolan.replication.agent.PodFence;
 
 import org.slf4j.Logger;
@@ -11,11 +14,13 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -196,6 +201,21 @@ public final class NodePodFence implements PodFence {
     }
 
     @Override
+    public Optional<String> exec(GroupClaims group, PodCommand command) {
+        if (!pods.isKnown()) {
+            throw new ReplicationException("the node's pods have not been listed yet");
+        }
+        List<LocalPod> running = pods.using(group).stream().filter(LocalPod::mayWrite).toList();
+        List<String> failures = new ArrayList<>();
+        for (LocalPod pod : running) {
+            api.exec(pod.key(), command)
+                    .ifPresent(reason ->
+                            failures.add("in pod " + pod.object().name() + ", " + reason));
+        }
+        return running.isEmpty() ? Optional.of("no pod is running") : failures.stream().findFirst();
+    }
+
+    @Override
     public Frozen freeze(GroupClaims group) {
         return freezer.freeze(
                 pods.using(group).stream()
@@ -211,12 +231,18 @@ public final class NodePodFence implements PodFence {
                         .filter(pod -> pod.key().equals(holder.key(group)))
                         .toList();
         if (needed && holders.isEmpty()) {
-            api.create(holder.key(group), holder.manifest(group));
+            api.create(holder.key(group), holder.manifest(group, claim -> isBlock(group, claim)));
         } else if (!needed) {
             holders.stream()
                     .filter(pod -> !pod.isTerminating())
                     .forEach(pod -> api.delete(pod.key(), pod.object().uid()));
         }
+    }
+
+    private boolean isBlock(GroupClaims group, String claim) {
+        return api.get(new ResourceKey(ResourceType.VOLUME_CLAIMS, group.name().namespace(), claim))
+                .filter(found -> found.text("spec", "volumeMode").equals("Block"))
+                .isPresent();
     }
 
     @Override

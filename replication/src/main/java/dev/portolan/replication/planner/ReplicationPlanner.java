@@ -196,8 +196,7 @@ public final class ReplicationPlanner {
      */
     public static String storageClass(
             ReplicationPolicy.Spec policy, MemberCluster member, String federationClass) {
-        String replicaClass =
-                policy.storageClassMap().getOrDefault(federationClass, federationClass);
+        String replicaClass = policy.storageClassOn(member, federationClass);
         return member.spec().storageClasses().getOrDefault(replicaClass, replicaClass);
     }
 

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides whether, when and to which replica a volume group fails over while its primary's cluster
@@ -96,6 +97,9 @@ final class FailoverDecider {
                                 state,
                                 problem
                                         + ", and no ready member holds a complete generation"
+                                        + (context.view().groups().size() > 1
+                                                ? " of every group"
+                                                : "")
                                         + autoFailover
                                                 .maxLagDuration()
                                                 .map(maxLag ->
@@ -134,37 +138,54 @@ final class FailoverDecider {
     }
 
     /**
-     * Selects the new primary among the eligible replicas. Prefers the member that another group of
-     * the application has already failed over to, then the highest generation, the latest snapshot
-     * time, and the name.
+     * Selects the new primary among the members that can take over every group of the application.
+     * The order is the same for each group, so that they never part: the most groups already
+     * granted, then the latest snapshot of the stalest group, then the name.
      */
     private static Optional<Candidate> selectSuccessor(GroupState state, Instant lostAt) {
         RecoveryContext context = state.context();
-        GroupView group = state.group();
-        Grant grant = state.grant();
-        Optional<ClusterName> siblingPrimary =
-                context.primaryOfOtherGroups(group)
-                        .filter(member -> !member.equals(grant.primary()));
-        return group.volumeGroups().entrySet().stream()
+        return state.group().volumeGroups().entrySet().stream()
                 .map(Candidate::new)
-                .filter(candidate -> !candidate.member().equals(grant.primary()))
+                .filter(candidate -> !candidate.member().equals(state.grant().primary()))
                 .filter(candidate -> context.view().isReady(candidate.member()))
-                // An older status may name a generation that the member has since replaced.
-                .filter(candidate -> candidate.status().epochSeen().equals(grant.epoch()))
-                .filter(candidate -> GenerationLineage.contains(grant, candidate.status()))
-                .filter(candidate -> isFreshEnough(context, candidate, lostAt))
+                .filter(candidate ->
+                        groupsToMove(context, candidate.member())
+                                .allMatch(group ->
+                                        canTakeOver(context, group, candidate.member(), lostAt)))
                 .min(
-                        Comparator.comparingInt((Candidate candidate) ->
-                                        siblingPrimary.map(candidate.member()::equals).orElse(false)
-                                                ? 0
-                                                : 1)
+                        Comparator.comparingLong((Candidate candidate) ->
+                                        groupsToMove(context, candidate.member()).count())
                                 .thenComparing(
-                                        Candidate::status,
-                                        Comparator.comparing(VolumeGroupStatus::generation)
-                                                .thenComparing(status ->
-                                                        status.cutTime().orElse(Instant.MIN))
-                                                .reversed())
+                                        candidate -> stalestSnapshot(context, candidate.member()),
+                                        Comparator.reverseOrder())
                                 .thenComparing(Candidate::member));
+    }
+
+    private static Stream<GroupView> groupsToMove(RecoveryContext context, ClusterName to) {
+        return context.view().groups().stream()
+                .filter(group ->
+                        group.grant().filter(grant -> !grant.primary().equals(to)).isPresent());
+    }
+
+    private static boolean canTakeOver(
+            RecoveryContext context, GroupView group, ClusterName member, Instant lostAt) {
+        Grant grant = group.grant().orElseThrow();
+        VolumeGroup replica = group.volumeGroups().get(member);
+        return replica != null
+                // An older status may name a generation that the member has since replaced.
+                && replica.status().epochSeen().equals(grant.epoch())
+                && GenerationLineage.contains(grant, replica.status())
+                && isFreshEnough(context, new Candidate(member, replica), lostAt);
+    }
+
+    private static Instant stalestSnapshot(RecoveryContext context, ClusterName member) {
+        return groupsToMove(context, member)
+                .map(group ->
+                        Optional.ofNullable(group.volumeGroups().get(member))
+                                .flatMap(replica -> replica.status().cutTime())
+                                .orElse(Instant.MIN))
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
     }
 
     private static boolean isFreshEnough(

@@ -5,6 +5,7 @@ import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.GroupDecision.WaitTimers;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -59,11 +60,14 @@ final class InitialGrantDecider {
                             + " members, but protection needs a single primary; scale it down to"
                             + " one member");
         }
-        if (hasSeveralRealPods(context.view())) {
+        Optional<String> shared = sharedClaim(context.view());
+        if (shared.isPresent() && hasSeveralRealPods(context.view())) {
             return waiting(
                     timers,
-                    "the workload has several replicas, and protection supports only one so far;"
-                            + " nothing is replicated");
+                    "several pods share the claim "
+                            + shared.get()
+                            + ", so nothing is replicated; use one replica, or a StatefulSet with"
+                            + " volumeClaimTemplates");
         }
         if (!context.view().isReady(primary.get())) {
             return waiting(
@@ -88,6 +92,14 @@ final class InitialGrantDecider {
                                                 + group.name().group()
                                                 + " is "
                                                 + primary.get())));
+    }
+
+    private static Optional<String> sharedClaim(ApplicationView view) {
+        return view.groups().stream()
+                .flatMap(group -> group.claims().stream())
+                .filter(claim -> claim.source() != VolumeGroup.ClaimSource.Template)
+                .map(VolumeGroup.ClaimStorage::claim)
+                .findFirst();
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.portolan.replication.recovery;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.LeaseTerms;
@@ -138,6 +139,7 @@ final class VolumeGroupSpecs {
                 role == Role.Primary ? controlVote() : 0,
                 Optional.of(grant.primary()),
                 storageOn(member),
+                new VolumeGroup.Workload(isScaledToZero(), context.application().spec().hooks()),
                 terms.filter(_ -> role == Role.Primary),
                 context.application().spec().discardDivergences(),
                 context.policy().moverSettings());
@@ -205,13 +207,34 @@ final class VolumeGroupSpecs {
         }
         return group.claims().stream()
                 .map(claim ->
-                        new ClaimStorage(
-                                claim.claim(),
+                        claim.adapted(
                                 ReplicationPlanner.storageClass(
                                         context.policy(), cluster, claim.storageClass()),
-                                claim.size(),
-                                claim.accessModes(),
-                                claim.labels()))
+                                largestSize(claim.claim())))
                 .toList();
+    }
+
+    /**
+     * Returns the size to which a claim has grown. The members' specs remember it, so it outlives
+     * the primary that reported it.
+     */
+    private Bytes largestSize(String claim) {
+        long largest = 0;
+        for (VolumeGroup volumeGroup : group.volumeGroups().values()) {
+            largest = Math.max(largest, volumeGroup.status().claimBytes().getOrDefault(claim, 0L));
+            for (ClaimStorage earlier : volumeGroup.spec().storage()) {
+                if (earlier.claim().equals(claim)) {
+                    largest = Math.max(largest, Bytes.parse(earlier.size()).value());
+                }
+            }
+        }
+        return new Bytes(largest);
+    }
+
+    private boolean isScaledToZero() {
+        return context.view()
+                .placement()
+                .filter(placement -> placement.spec().replicas() == 0)
+                .isPresent();
     }
 }

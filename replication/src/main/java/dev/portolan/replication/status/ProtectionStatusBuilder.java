@@ -70,6 +70,7 @@ public final class ProtectionStatusBuilder {
                         .mergeInto(conditions);
         conditions = rpoCondition(context, replicas, now).mergeInto(conditions);
         conditions = StorageClassCondition.update(conditions, context, decisions);
+        conditions = ConsistencyCondition.update(conditions, view, now);
         conditions =
                 fencedCondition(view, decisions, primary.or(before::primary).isPresent(), now)
                         .mergeInto(conditions);
@@ -85,30 +86,22 @@ public final class ProtectionStatusBuilder {
 
     /**
      * Returns the member to which the workload must move before that member can become writable.
-     * All groups must be granted to it. It stays the target after its agent has found the pod.
+     * All groups must have been promoted there, so that no pod starts while one of the old member
+     * may still run. It stays the target after its agent has found the pod.
      */
     private static Optional<ClusterName> target(ApplicationView view, Status before) {
-        List<Optional<ClusterName>> granted =
-                view.groups().stream()
-                        .map(group -> group.grant().map(Grant::primary))
-                        .distinct()
-                        .toList();
-        if (granted.size() != 1) {
+        List<Grant> grants =
+                view.groups().stream().flatMap(group -> group.grant().stream()).toList();
+        if (grants.stream().map(Grant::primary).distinct().count() != 1) {
             return Optional.empty();
         }
-        return before.target().equals(granted.getFirst())
-                        || view.groups().stream().anyMatch(ProtectionStatusBuilder::awaitsPod)
-                ? granted.getFirst()
-                : Optional.empty();
-    }
-
-    private static boolean awaitsPod(ApplicationView.GroupView group) {
-        Grant grant = group.grant().orElseThrow();
-        VolumeGroup primary = group.volumeGroups().get(grant.primary());
-        return primary != null
-                && primary.spec().role() == VolumeGroup.Role.Primary
-                && primary.status().epochSeen().equals(grant.epoch())
-                && primary.status().host().awaitingPod();
+        List<VolumeGroup> promoted = view.promotedVolumeGroups();
+        boolean awaitsPod =
+                promoted.size() == grants.size()
+                        && promoted.stream()
+                                .anyMatch(primary -> primary.status().host().awaitingPod());
+        return Optional.of(grants.getFirst().primary())
+                .filter(member -> awaitsPod || before.target().equals(Optional.of(member)));
     }
 
     /** Returns the status while the policy is missing: nothing is checked, so nothing is True. */
@@ -217,7 +210,8 @@ public final class ProtectionStatusBuilder {
                     snapshotTimes.size()
                             + " of "
                             + requiredReplicas
-                            + " replicas hold a complete generation",
+                            + " replicas hold a complete generation"
+                            + primaryMessage(context.view()),
                     now);
         }
         Duration lag = Duration.between(snapshotTimes.get(requiredReplicas - 1), now);
@@ -245,8 +239,19 @@ public final class ProtectionStatusBuilder {
                 "the replication lag is "
                         + lag.toSeconds()
                         + " s; the RPO is "
-                        + context.policy().rpo(),
+                        + context.policy().rpo()
+                        + (met ? "" : primaryMessage(context.view())),
                 now);
+    }
+
+    /** Returns the primary's reason for not replicating, such as a full disk, as a suffix. */
+    private static String primaryMessage(ApplicationView view) {
+        return view.promotedVolumeGroups().stream()
+                .map(primary -> primary.status().message())
+                .filter(message -> !message.isEmpty())
+                .findFirst()
+                .map(message -> "; the primary reports: " + message)
+                .orElse("");
     }
 
     /**

@@ -4,7 +4,6 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.EpochStore.Grant;
-import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication.Replica;
 import dev.portolan.model.volume.ProtectedApplication.Status;
 import dev.portolan.replication.recovery.GroupDecision;
@@ -14,7 +13,6 @@ import dev.portolan.replication.recovery.ReplicationEffect;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -35,12 +33,8 @@ public record ProtectionStatusChange(Status before, Status after) {
                 .withReplicas(
                         status.replicas().stream()
                                 .map(replica ->
-                                        new Replica(
-                                                replica.member(),
-                                                Generation.NONE,
-                                                Optional.empty(),
-                                                Optional.empty(),
-                                                replica.verified()))
+                                        Replica.withoutSnapshot(
+                                                replica.member(), replica.verified()))
                                 .toList())
                 .withConditions(
                         status.conditions().stream()

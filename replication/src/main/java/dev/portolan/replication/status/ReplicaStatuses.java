@@ -1,7 +1,6 @@
 package dev.portolan.replication.status;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication.Replica;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.GenerationLineage;
@@ -14,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeSet;
 
 /**
@@ -27,7 +25,7 @@ final class ReplicaStatuses {
 
     /**
      * Returns one entry per replica member. An application's volumes may form several groups, each
-     * with its own snapshots at the same interval. The group with the lowest generation determines
+     * with its own snapshots at the same interval. The group with the oldest snapshot determines
      * the entry, because recovery needs all groups.
      */
     static List<Replica> of(ApplicationView view, List<GroupDecision> decisions, Instant now) {
@@ -43,7 +41,10 @@ final class ReplicaStatuses {
                 Replica replica =
                         replica(view, view.groups().get(i), decisions.get(i), member, now);
                 worst =
-                        worst == null || replica.generation().compareTo(worst.generation()) < 0
+                        worst == null
+                                        || replica.cutTime()
+                                                .orElse(Instant.MIN)
+                                                .isBefore(worst.cutTime().orElse(Instant.MIN))
                                 ? replica
                                 : worst;
             }
@@ -73,14 +74,15 @@ final class ReplicaStatuses {
                         .map(grant -> GenerationLineage.contains(grant, volumeGroup.status()))
                         .orElse(false);
         if (!inLineage) {
-            return new Replica(member, Generation.NONE, Optional.empty(), Optional.empty(), false);
+            return Replica.withoutSnapshot(member, false);
         }
         return new Replica(
                 member,
                 volumeGroup.status().generation(),
                 volumeGroup.status().cutTime(),
                 volumeGroup.status().cutTime().map(snapshotTime -> lagSeconds(snapshotTime, now)),
-                volumeGroup.status().verified());
+                volumeGroup.status().verified(),
+                volumeGroup.status().consistency());
     }
 
     /**
@@ -97,15 +99,10 @@ final class ReplicaStatuses {
                                 replica.cutTime(),
                                 replica.cutTime()
                                         .map(snapshotTime -> lagSeconds(snapshotTime, now)),
-                                replica.verified()))
+                                replica.verified(),
+                                replica.consistency()))
                 .findFirst()
-                .orElse(
-                        new Replica(
-                                member,
-                                Generation.NONE,
-                                Optional.empty(),
-                                Optional.empty(),
-                                false));
+                .orElse(Replica.withoutSnapshot(member, false));
     }
 
     private static long lagSeconds(Instant snapshotTime, Instant now) {

@@ -140,6 +140,26 @@ public record ApplicationView(
                 .collect(Collectors.toMap(grant -> grant.group().group(), Grant::epoch));
     }
 
+    /**
+     * Returns the VolumeGroups whose agents have accepted the role Primary in the current epoch.
+     */
+    public List<VolumeGroup> promotedVolumeGroups() {
+        return groups.stream()
+                .flatMap(group ->
+                        group
+                                .grant()
+                                .flatMap(grant ->
+                                        Optional.ofNullable(
+                                                        group.volumeGroups().get(grant.primary()))
+                                                .filter(primary ->
+                                                        primary.status()
+                                                                .epochSeen()
+                                                                .equals(grant.epoch())))
+                                .stream())
+                .filter(primary -> primary.spec().role() == VolumeGroup.Role.Primary)
+                .toList();
+    }
+
     /** Returns true if the member is the granted primary of at least one group. */
     public boolean isGrantedTo(ClusterName member) {
         return groups.stream()

@@ -1,5 +1,7 @@
 package dev.portolan.replication.view;
 
+import com.google.common.base.Throwables;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberPort;
@@ -19,6 +21,7 @@ import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.model.workload.WorkloadRef;
 import dev.portolan.replication.lease.VolumeLease;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -29,13 +32,16 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /**
@@ -48,6 +54,7 @@ public final class ApplicationViewReader {
     private final ResourceStore store;
     private final VolumeGroupFetcher fetcher;
     private final EpochStore epochs;
+    private final ExecutorService executor;
     private final PlacementVerdictCache verdictCache;
 
     public ApplicationViewReader(
@@ -59,11 +66,19 @@ public final class ApplicationViewReader {
             Duration memberTimeout) {
         this.store = store;
         this.epochs = epochs;
+        this.executor = executor;
         this.verdictCache = verdictCache;
         fetcher = new VolumeGroupFetcher(members, executor, memberTimeout);
     }
 
-    public ApplicationView read(ProtectedApplication application) throws InterruptedException {
+    /**
+     * The result of a read.
+     *
+     * @param surplus the groups of pods that a scale-down has removed, which are not in the view
+     */
+    public record Result(ApplicationView view, List<GroupView> surplus) {}
+
+    public Result read(ProtectedApplication application) throws InterruptedException {
         Map<ClusterName, MemberCluster> clusters = new HashMap<>();
         for (StoredObject stored :
                 store.list(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, ReadConsistency.LOCAL)
@@ -72,30 +87,68 @@ public final class ApplicationViewReader {
                     .ifPresent(member -> clusters.put(member.name(), member));
         }
         WorkloadRef ref = application.workloadRef();
-        Optional<Document> workload = get(workloadKey(ref)).map(StoredObject::content);
-        List<GroupView> groups = new ArrayList<>();
-        for (ProtectedApplication.Group group : application.spec().groups()) {
-            groups.add(readGroup(application, group, workload, clusters));
-        }
+        Optional<Document> workload = get(application.workloadKey()).map(StoredObject::content);
+        VolumeGroupLayout layout =
+                VolumeGroupLayout.of(
+                        application,
+                        workload,
+                        claim -> claim(application.namespace(), claim),
+                        this::isProtected);
+        List<GroupView> groups = readGroups(layout.claims().keySet(), layout, clusters);
+        List<GroupView> surplus = readGroups(layout.surplus(), layout, clusters);
         List<RecoveryOperation> operations =
                 unfinishedOperations(application.namespace()).stream()
                         .filter(operation ->
                                 operation.spec().application().equals(application.name()))
                         .filter(operation -> !operation.isDrill())
                         .toList();
-        return new ApplicationView(
-                application,
-                get(ResourceKey.of(
-                                ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
-                        .flatMap(stored -> parse(stored, ReplicationPolicy::read)),
-                get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read)),
-                workload.map(document -> verdictCache.get(workloadKey(ref), document))
-                        .orElse(List.of()),
-                clusters,
-                groups,
-                ApplicationView.running(operations)
-                        .flatMap(operation -> operation.spec().attestStopped()),
-                operations);
+        var view =
+                new ApplicationView(
+                        application,
+                        get(ResourceKey.of(
+                                        ResourceType.REPLICATION_POLICIES,
+                                        application.spec().policyRef()))
+                                .flatMap(stored -> parse(stored, ReplicationPolicy::read)),
+                        get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read)),
+                        workload.map(document ->
+                                        verdictCache.get(application.workloadKey(), document))
+                                .orElse(List.of()),
+                        clusters,
+                        groups,
+                        ApplicationView.running(operations)
+                                .flatMap(operation -> operation.spec().attestStopped()),
+                        operations);
+        return new Result(view, surplus);
+    }
+
+    private boolean isProtected(GroupName group) {
+        return get(VolumeGroup.leaseKey(group)).isPresent()
+                || epochs.current(group).filter(grant -> !grant.isReleased()).isPresent();
+    }
+
+    /**
+     * Reads the groups at once, so that a hanging member costs one timeout and not one for each.
+     */
+    private List<GroupView> readGroups(
+            Collection<GroupName> names,
+            VolumeGroupLayout layout,
+            Map<ClusterName, MemberCluster> clusters)
+            throws InterruptedException {
+        List<Callable<GroupView>> reads = new ArrayList<>();
+        for (GroupName name : names) {
+            reads.add(
+                    () -> readGroup(name, layout.claims().getOrDefault(name, List.of()), clusters));
+        }
+        List<GroupView> groups = new ArrayList<>();
+        for (Future<GroupView> read : executor.invokeAll(reads)) {
+            try {
+                groups.add(read.get());
+            } catch (ExecutionException e) {
+                Throwables.throwIfUnchecked(e.getCause());
+                throw new InterruptedException("a read of the volume groups was interrupted");
+            }
+        }
+        return groups;
     }
 
     /** Returns the pending and running operations of one namespace or of all, oldest first. */
@@ -116,12 +169,9 @@ public final class ApplicationViewReader {
      * until a lease exists again, because any of them may know of a newer grant.
      */
     private GroupView readGroup(
-            ProtectedApplication application,
-            ProtectedApplication.Group group,
-            Optional<Document> workload,
-            Map<ClusterName, MemberCluster> clusters)
+            GroupName name, List<ClaimStorage> claims, Map<ClusterName, MemberCluster> clusters)
             throws InterruptedException {
-        GroupName name = application.groupName(group);
+
         Optional<ObservedLease> lease =
                 get(VolumeGroup.leaseKey(name))
                         .flatMap(stored ->
@@ -147,34 +197,12 @@ public final class ApplicationViewReader {
                         ? Optional.empty()
                         : epochs.current(name);
         return new GroupView(
-                name,
-                workload.map(document ->
-                                ClaimFinder.find(
-                                        document,
-                                        group.pvcSelector(),
-                                        claim -> claim(application.namespace(), claim)))
-                        .orElse(List.of()),
-                grant,
-                lease,
-                responses.reachable(),
-                responses.volumeGroups());
+                name, claims, grant, lease, responses.reachable(), responses.volumeGroups());
     }
 
     public static ResourceKey volumeGroupKey(GroupName name) {
         return new ResourceKey(
                 ResourceType.VOLUME_GROUPS, name.namespace(), VolumeGroup.objectName(name));
-    }
-
-    public static ResourceKey workloadKey(ProtectedApplication application) {
-        return workloadKey(application.workloadRef());
-    }
-
-    private static ResourceKey workloadKey(WorkloadRef ref) {
-        String group = ResourceType.groupOf(ref.apiVersion());
-        return new ResourceKey(
-                new ResourceType(group, ref.kind().toLowerCase(Locale.ROOT) + "s"),
-                ref.namespace(),
-                ref.name());
     }
 
     private Optional<Document> claim(Namespace namespace, String name) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.portolan.model.policy.LabelSelector;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.SizeLimit;
+import dev.portolan.model.volume.VolumeGroup.ClaimSource;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Lists the PersistentVolumeClaims of a workload under the names they have in a member cluster.
@@ -32,24 +34,18 @@ final class ClaimFinder {
      */
     private static final int MAX_TEMPLATE_BYTES = 8 * 1024;
 
-    private ClaimFinder() {}
+    private final Document workload;
+    private final Function<String, Optional<Document>> claimLookup;
 
     /**
-     * Returns the workload's claims that match the selector, sorted by name, with federation-level
-     * storage class names.
-     *
      * @param claimLookup looks up a stored PersistentVolumeClaim by name
+     * @throws dev.portolan.model.resource.DocumentException if the workload exceeds a limit
      */
-    static List<ClaimStorage> find(
-            Document workload,
-            LabelSelector selector,
-            Function<String, Optional<Document>> claimLookup) {
-        List<ClaimStorage> found = new ArrayList<>();
-        int replicas =
-                workload.has("spec", "replicas") ? workload.at("spec", "replicas").asInt() : 1;
+    ClaimFinder(Document workload, Function<String, Optional<Document>> claimLookup) {
         SizeLimit.require(
                 workload.kind() + " " + workload.name(),
-                (long) Math.max(0, replicas) * workload.at("spec", "volumeClaimTemplates").size()
+                (long) Math.max(1, workload.at("spec", "replicas").asInt(1))
+                                * workload.at("spec", "volumeClaimTemplates").size()
                         + workload.at("spec", "template", "spec", "volumes").size(),
                 MAX_CLAIMS,
                 "volumes");
@@ -59,31 +55,57 @@ final class ClaimFinder {
                 MAX_TEMPLATE_BYTES);
         SizeLimit.requireWeight(
                 "spec.selector", workload.at("spec", "selector"), MAX_TEMPLATE_BYTES);
-        Map<String, String> selectorLabels = workload.textMap("spec", "selector", "matchLabels");
-        for (JsonNode template : workload.items("spec", "volumeClaimTemplates")) {
-            Map<String, String> labels = labels(template);
-            labels.putAll(selectorLabels);
-            String prefix =
-                    template.path("metadata").path("name").asText() + "-" + workload.name() + "-";
-            for (int ordinal = 0; ordinal < replicas; ordinal++) {
-                found.add(toClaimStorage(prefix + ordinal, template.path("spec"), labels));
-            }
-        }
-        for (JsonNode volume : workload.items("spec", "template", "spec", "volumes")) {
-            String name = volume.path("persistentVolumeClaim").path("claimName").asText();
-            if (!name.isEmpty()) {
-                JsonNode claim =
-                        claimLookup
-                                .apply(name)
-                                .map(Document::node)
-                                .orElse(MissingNode.getInstance());
-                found.add(toClaimStorage(name, claim.path("spec"), labels(claim)));
-            }
-        }
-        return found.stream()
+        this.workload = workload;
+        this.claimLookup = claimLookup;
+    }
+
+    /**
+     * Returns one pod's claims that match the selector, sorted by name, with federation-level
+     * storage class names. The claims that all pods share count as those of the first.
+     *
+     * @param index the pod's position, from 0
+     */
+    List<ClaimStorage> claimsOfPod(int index, LabelSelector selector) {
+        return Stream.concat(fromTemplates(index), index == 0 ? shared() : Stream.empty())
                 .filter(claim -> selector.matches(claim.labels()))
                 .sorted(Comparator.comparing(ClaimStorage::claim))
                 .toList();
+    }
+
+    private Stream<ClaimStorage> fromTemplates(int index) {
+        long ordinal = workload.at("spec", "ordinals", "start").asLong() + index;
+        return workload.items("spec", "volumeClaimTemplates").stream()
+                .map(template -> {
+                    Map<String, String> labels = labels(template);
+                    labels.putAll(workload.textMap("spec", "selector", "matchLabels"));
+                    String name =
+                            template.at("/metadata/name").asText()
+                                    + "-"
+                                    + workload.name()
+                                    + "-"
+                                    + ordinal;
+                    return toClaimStorage(
+                            name, template.path("spec"), labels, ClaimSource.Template);
+                });
+    }
+
+    private Stream<ClaimStorage> shared() {
+        return workload.items("spec", "template", "spec", "volumes").stream()
+                .map(volume -> volume.at("/persistentVolumeClaim/claimName").asText())
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .map(name -> {
+                    JsonNode claim =
+                            claimLookup
+                                    .apply(name)
+                                    .map(Document::node)
+                                    .orElse(MissingNode.getInstance());
+                    return toClaimStorage(
+                            name,
+                            claim.path("spec"),
+                            labels(claim),
+                            claim.isMissingNode() ? ClaimSource.Member : ClaimSource.Propagated);
+                });
     }
 
     private static Map<String, String> labels(JsonNode object) {
@@ -96,7 +118,7 @@ final class ClaimFinder {
     }
 
     private static ClaimStorage toClaimStorage(
-            String name, JsonNode spec, Map<String, String> labels) {
+            String name, JsonNode spec, Map<String, String> labels, ClaimSource source) {
         List<String> accessModes = new ArrayList<>();
         spec.path("accessModes").forEach(mode -> accessModes.add(mode.asText()));
         return new ClaimStorage(
@@ -104,6 +126,8 @@ final class ClaimFinder {
                 spec.path("storageClassName").asText(),
                 spec.path("resources").path("requests").path("storage").asText("1Gi"),
                 accessModes,
-                labels);
+                labels,
+                spec.path("volumeMode").asText("Filesystem"),
+                source);
     }
 }

@@ -27,6 +27,7 @@ class PolicyConditionsIT {
             federation.protect("fra", "fra");
             await().atMost(TIMEOUT).until(() -> federation.conditionReasons().contains("Fresh"));
 
+            federation.removeDefaultStorageClass("lon");
             federation.editPolicy(
                     spec -> spec.put("rpo", "1ms").putObject("storageClassMap").put("", "typo"));
 
@@ -41,7 +42,8 @@ class PolicyConditionsIT {
                     .singleElement()
                     .matches(ProtectedApplication.Replica::verified);
 
-            federation.editPolicy(spec -> spec.put("rpo", "3s").remove("storageClassMap"));
+            federation.editPolicy(
+                    spec -> spec.put("rpo", "3s").putObject("storageClassMap").put("", "standard"));
 
             await().atMost(TIMEOUT)
                     .untilAsserted(() ->

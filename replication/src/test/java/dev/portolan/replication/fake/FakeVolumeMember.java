@@ -1,6 +1,7 @@
 package dev.portolan.replication.fake;
 
 import dev.portolan.model.control.Term;
+import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -25,6 +26,7 @@ import java.util.function.Function;
 public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     private final Path claimsRoot;
     private final Map<String, Document> objects = new ConcurrentHashMap<>();
+    private final Map<String, Bytes> claimSizes = new ConcurrentHashMap<>();
     private volatile boolean reachable = true;
     private volatile boolean hanging;
     private Term highestTerm = new Term(0);
@@ -109,6 +111,17 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     public void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage) {
         requireReachable();
         createClaimDirectory(storage.claim());
+        resize(storage.claim(), Bytes.parse(storage.size()));
+    }
+
+    public void resize(String claim, Bytes size) {
+        claimSizes.put(claim, size);
+    }
+
+    @Override
+    public Optional<Bytes> claimSize(Namespace namespace, String claim) {
+        requireReachable();
+        return Optional.ofNullable(claimSizes.get(claim));
     }
 
     public Path createClaimDirectory(String claim) {

@@ -44,10 +44,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -70,6 +72,7 @@ public final class ReplicationTestbed implements AutoCloseable {
     private final Map<ClusterName, VolumeAgent> agents = new LinkedHashMap<>();
     private final Map<String, LoopbackAgentNetwork> networks = new HashMap<>();
     private final List<String> events = new ArrayList<>();
+    private final Set<String> withoutDefaultClass = new HashSet<>();
     private ReplicationController controller;
 
     public ReplicationTestbed(Path root, String... names) throws Exception {
@@ -121,11 +124,28 @@ public final class ReplicationTestbed implements AutoCloseable {
         return networks.computeIfAbsent(name, _ -> new LoopbackAgentNetwork());
     }
 
+    public void removeDefaultStorageClass(String name) {
+        withoutDefaultClass.add(name);
+        setReady(name, true);
+    }
+
+    /** Changes the number of the StatefulSet's pods. */
+    public void scale(int replicas) {
+        var key = new ResourceKey(ResourceType.STATEFUL_SETS, SHOP, "orders");
+        store.put(
+                key,
+                store.get(key, ReadConsistency.LOCAL)
+                        .orElseThrow()
+                        .content()
+                        .edit(object -> object.withObject("/spec").put("replicas", replicas)));
+    }
+
     /** Stores the MemberCluster with the given Ready condition. */
     public void setReady(String name, boolean ready) {
         MemberClusterFixture member =
                 aCluster(name)
-                        .withMemberStorageClass("standard", true, Bytes.ofGibi(100))
+                        .withMemberStorageClass(
+                                "standard", !withoutDefaultClass.contains(name), Bytes.ofGibi(100))
                         .withGateway("127.0.0.1", 1);
         Instant now = clock.instant();
         store.put(

@@ -8,6 +8,7 @@ import dev.portolan.model.volume.GateContainer;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.agent.GroupClaims;
+import dev.portolan.replication.agent.PodCommand;
 
 import org.awaitility.Awaitility;
 
@@ -159,6 +160,11 @@ final class FakeNode implements NodeApi, AutoCloseable {
     @Override
     public Optional<Document> get(ResourceKey key) {
         return Optional.ofNullable(objects.get(key));
+    }
+
+    @Override
+    public Optional<String> exec(ResourceKey pod, PodCommand command) {
+        return Optional.of(pod.name() + " has no container runtime");
     }
 
     @Override

@@ -226,6 +226,19 @@ class NodePodFenceIT {
     }
 
     @Test
+    void aBlockVolumeIsFoundThroughTheKubeletsLinks() throws Exception {
+        bindDataTo("{\"claimRef\": {\"uid\": \"own\"}, \"volumeMode\": \"Block\"}");
+        Path links =
+                Files.createDirectories(
+                        directory.resolve("kubelet/pods/db-0/volumeDevices/kubernetes.io~csi"));
+        Path byId = Files.createSymbolicLink(directory.resolve("by-id"), Path.of("sdb"));
+        Files.createSymbolicLink(links.resolve("pv-1"), byId);
+        node.startGate("db-0");
+
+        assertThat(node.mounts().directory(SHOP, "data")).contains(directory.resolve("sdb"));
+    }
+
+    @Test
     void aCsiVolumeIsFoundOnlyWhileItsPodHasProcesses() throws Exception {
         bindDataTo("{\"claimRef\": {\"uid\": \"own\"}}");
         Path volumes = directory.resolve("kubelet/pods/db-0/volumes");

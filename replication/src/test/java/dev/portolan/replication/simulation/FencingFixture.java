@@ -41,6 +41,7 @@ final class FencingFixture {
                     "tight",
                     new ProtectedApplication.Target("apps/v1", "StatefulSet", "orders"),
                     List.of(),
+                    Optional.empty(),
                     Optional.of(new ClusterName("a")),
                     0,
                     List.of(),

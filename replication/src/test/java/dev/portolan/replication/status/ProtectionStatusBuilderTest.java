@@ -131,7 +131,14 @@ class ProtectionStatusBuilderTest {
                 new Namespace("shop"),
                 "orders",
                 new ProtectedApplication.Spec(
-                        "tight", target, List.of(), Optional.empty(), 0, List.of(), List.of()),
+                        "tight",
+                        target,
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        0,
+                        List.of(),
+                        List.of()),
                 status);
     }
 

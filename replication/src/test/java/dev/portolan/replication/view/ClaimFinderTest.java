@@ -26,8 +26,8 @@ class ClaimFinderTest {
     void aClaimNameCannotLeaveItsNamespace(String spec) {
         Document statefulSet = Document.parse(("{'spec':{" + spec + "}}").replace('\'', '"'));
         assertThatThrownBy(() ->
-                        ClaimFinder.find(
-                                statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
+                        new ClaimFinder(statefulSet, _ -> Optional.empty())
+                                .claimsOfPod(0, LabelSelector.EVERYTHING))
                 .hasMessageContaining("is not a valid claim name");
     }
 
@@ -39,8 +39,8 @@ class ClaimFinderTest {
                                 + " {}]}}");
 
         assertThatThrownBy(() ->
-                        ClaimFinder.find(
-                                statefulSet, LabelSelector.EVERYTHING, _ -> Optional.empty()))
+                        new ClaimFinder(statefulSet, _ -> Optional.empty())
+                                .claimsOfPod(0, LabelSelector.EVERYTHING))
                 .hasMessageContaining("4294967294 volumes; at most 256");
     }
 }

@@ -24,16 +24,31 @@ public final class StorageClassFilter implements ClusterFilter {
     public void apply(SchedulingContext context, FilterResults results) {
         for (VolumeRequirement volume : context.request().workload().volumes()) {
             for (int c = 0; c < context.clusterCount(); c++) {
-                if (results.needsEvaluation(c) && !isOffered(context, c, volume)) {
+                if (results.needsEvaluation(c)
+                        && !isOffered(context, c, volume)
+                        && !followsPrimary(context, c)) {
                     results.reject(c, FilterResult.KEEP_ONLY);
                 }
             }
         }
     }
 
+    /**
+     * Returns true if the workload must follow its protected volumes to the cluster. Replication
+     * has checked their classes there, with the ReplicationPolicy's own map.
+     */
+    private static boolean followsPrimary(SchedulingContext context, int cluster) {
+        return context.request().current().isPresent()
+                && context.request().volumes().stream()
+                        .anyMatch(copy ->
+                                copy.primary()
+                                        && copy.cluster().equals(context.member(cluster).name()));
+    }
+
     private static boolean isOffered(
             SchedulingContext context, int cluster, VolumeRequirement volume) {
-        return findStorageClass(context.member(cluster), volume)
+        return context.member(cluster)
+                .storageClass(volume.storageClass())
                 .filter(offer ->
                         context.isAssignedTo(cluster)
                                 || context.request()
@@ -47,7 +62,7 @@ public final class StorageClassFilter implements ClusterFilter {
     public String explainRejection(SchedulingContext context, int cluster) {
         MemberCluster member = context.member(cluster);
         for (VolumeRequirement volume : context.request().workload().volumes()) {
-            Optional<MemberStorageClass> offer = findStorageClass(member, volume);
+            Optional<MemberStorageClass> offer = member.storageClass(volume.storageClass());
             if (offer.isEmpty()) {
                 return volume.storageClass().isEmpty()
                         ? "volume "
@@ -83,16 +98,5 @@ public final class StorageClassFilter implements ClusterFilter {
             }
         }
         return "";
-    }
-
-    private static Optional<MemberStorageClass> findStorageClass(
-            MemberCluster member, VolumeRequirement volume) {
-        String name =
-                member.spec()
-                        .storageClasses()
-                        .getOrDefault(volume.storageClass(), volume.storageClass());
-        return member.status().storage().stream()
-                .filter(offer -> name.isEmpty() ? offer.isDefault() : offer.name().equals(name))
-                .findFirst();
     }
 }

@@ -38,7 +38,7 @@ spec:
                 workload: {$ref: dev.portolan.Workload, description: The StatefulSet or Deployment that writes the volumes.}
                 groups:
                   type: array
-                  description: Groups of volumes that are snapshotted, replicated and failed over together. Defaults to one group named default with all claims.
+                  description: Groups of volumes that are snapshotted, replicated and failed over together. Defaults to one group named default with all claims. Each pod of a StatefulSet is snapshotted separately.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
                   items:
@@ -47,6 +47,15 @@ spec:
                     properties:
                       name: {type: string, pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$", description: The group's name.}
                       pvcSelector: {$ref: dev.portolan.LabelSelector, description: A label selector over the workload's PersistentVolumeClaims.}
+                hooks:
+                  type: object
+                  description: Commands that run in each pod around each snapshot, without a shell. If `before` fails, the snapshot is crash-consistent.
+                  required: [before]
+                  properties:
+                    container: {type: string, description: The container in which they run. Optional if the pod has only one.}
+                    before: {type: array, minItems: 1, maxItems: 64, items: {type: string}, description: The command that makes the application flush its state.}
+                    after: {type: array, maxItems: 64, items: {type: string}, description: "The command that undoes `before`. It also runs if `before` failed, and after a restart of the agent."}
+                    timeoutSeconds: {type: integer, format: int32, minimum: 1, maximum: 120, default: 30, description: The time for which the agent waits for each command.}
                 preferredMember: {$ref: dev.portolan.ClusterName, description: "The preferred primary cluster. The workload returns there automatically, unless a RecoveryOperation moved it away."}
                 priority: {type: integer, format: int32, description: The rank when `portolan dr` moves all applications of a member. Higher values move first. Defaults to 0.}
                 discardDivergences: {type: array, maxItems: 256, items: {type: integer, format: int64, minimum: 0}, description: The epochs whose unreplicated writes the members delete. `portolan dr discard` sets it.}
@@ -89,6 +98,7 @@ spec:
                       member: {$ref: dev.portolan.ClusterName, description: The member cluster that holds the copy.}
                       generation: {type: integer, format: int64, minimum: 0, description: The number of the copy's latest complete snapshot.}
                       cutTime: {type: string, format: date-time, description: The time at which the primary took that snapshot.}
+                      consistency: {type: string, enum: [Crash, Application], description: "Application if a hook prepared that snapshot, and otherwise Crash."}
                       lagSeconds: {type: integer, format: int64, description: The replication lag in seconds.}
                       verified: {type: boolean, description: Whether the content was checked against the primary's digest.}
                 conditions:

@@ -55,5 +55,5 @@ spec:
                 bandwidthLimit: {type: string, pattern: '^[1-9][0-9]{0,5}(Ki|Mi|Gi|M|G)$', description: "The bytes per second that each volume group may send to each copy, such as 50Mi. Unlimited if absent."}
                 storageClassMap:
                   type: object
-                  description: Maps the source's storage classes to the copy's, if they differ.
+                  description: The replacement for each storage class, in the members that lack it. The empty name stands for the default class.
                   additionalProperties: {type: string}

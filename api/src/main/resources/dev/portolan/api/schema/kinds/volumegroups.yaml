@@ -55,6 +55,20 @@ spec:
                       member: {$ref: dev.portolan.ClusterName, description: The receiving member.}
                       address: {type: string, description: The agent's address.}
                       port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The agent's port.}
+                workload:
+                  type: object
+                  description: The facts about the application's pods that a primary needs for its snapshots.
+                  properties:
+                    scaledToZero: {type: boolean, description: "Whether the workload has no pod, so that the agent must mount the claims."}
+                    hooks:
+                      type: object
+                      description: Commands that run in each pod around each snapshot, without a shell. If `before` fails, the snapshot is crash-consistent.
+                      required: [before]
+                      properties:
+                        container: {type: string, description: The container in which they run. Optional if the pod has only one.}
+                        before: {type: array, minItems: 1, maxItems: 64, items: {type: string}, description: The command that makes the application flush its state.}
+                        after: {type: array, maxItems: 64, items: {type: string}, description: "The command that undoes `before`. It also runs if `before` failed, and after a restart of the agent."}
+                        timeoutSeconds: {type: integer, format: int32, minimum: 1, maximum: 120, default: 30, description: The time for which the agent waits for each command.}
                 intervalSeconds: {type: integer, format: int64, minimum: 0, description: The interval between snapshots.}
                 discardDivergences: {type: array, maxItems: 256, items: {type: integer, format: int64, minimum: 0}, description: The epochs whose unreplicated writes the agent deletes.}
                 mover:
@@ -104,6 +118,8 @@ spec:
                       claim: {type: string, description: The claim's name.}
                       storageClass: {type: string, description: This member's name for the class; empty for its default.}
                       size: {type: string, format: quantity, default: 1Gi, description: The size of the volume.}
+                      volumeMode: {type: string, enum: [Filesystem, Block], description: The claim's volume mode. Defaults to Filesystem.}
+                      source: {type: string, enum: [Template, Propagated, Member], description: "The origin of the claim: a StatefulSet's template, the control cluster, or a member. The agent does not create a propagated claim."}
                       accessModes:
                         type: array
                         description: The claim's access modes. Defaults to ReadWriteOnce.
@@ -120,6 +136,8 @@ spec:
                 writable: {type: boolean, description: Whether the agent currently allows writes.}
                 generation: {type: integer, format: int64, minimum: 0, description: The number of the latest complete snapshot in this member.}
                 cutTime: {type: string, format: date-time, description: The time at which the primary took that snapshot.}
+                consistency: {type: string, enum: [Crash, Application], description: "Application if a hook prepared that snapshot, and otherwise Crash."}
+                claimBytes: {type: object, additionalProperties: {type: integer, format: int64, minimum: 0}, description: "For a primary, the size that each claim requests now."}
                 verified: {type: boolean, description: Whether the content was checked against the primary's digest.}
                 sent:
                   type: array

@@ -1,0 +1,115 @@
+package dev.portolan.replication.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.fake.ReplicationTestbed;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Tests a StatefulSet with one volume group for each pod, with real agents and directories. */
+@Timeout(90)
+class SeveralPodsIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
+    private static final List<String> CLAIMS =
+            List.of("data-orders-0", "data-orders-1", "data-orders-2");
+
+    @TempDir Path root;
+
+    @Test
+    void allPodsFailOverToOneMemberWithTheSizesToWhichTheirClaimsGrew() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon", "ams")) {
+            protectThreePods(federation);
+            federation.editPolicy(spec -> spec.put("replicas", 2));
+            federation.member("fra").resize("data-orders-1", Bytes.ofGibi(5));
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            hasCopies(federation, "lon", 3) && hasCopies(federation, "ams", 3));
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation
+                                            .member("lon")
+                                            .listGroups()
+                                            .toString()
+                                            .contains("size=5368709120")
+                                    && federation
+                                            .member("ams")
+                                            .listGroups()
+                                            .toString()
+                                            .contains("size=5368709120"));
+
+            federation.isolate("fra");
+            await().atMost(TIMEOUT).until(() -> federation.status().lastRecovery().isPresent());
+
+            String primary = federation.status().primary().orElseThrow().value();
+            for (String claim : CLAIMS) {
+                assertThat(federation.member(primary).createClaimDirectory(claim).resolve("name"))
+                        .hasContent(claim);
+                assertThat(federation.member(primary).claimSize(ReplicationTestbed.SHOP, claim))
+                        .contains(Bytes.ofGibi(claim.endsWith("1") ? 5 : 1));
+            }
+        }
+    }
+
+    @Test
+    void aScaleDownEndsAGroupAndAScaleUpAfterAFailoverStartsItAgain() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protectThreePods(federation);
+            federation.scale(2);
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            hasCopies(federation, "lon", 2) && hasCopies(federation, "fra", 2));
+            assertThat(federation.events())
+                    .anyMatch(event ->
+                            event.matches("GroupReleased: .* group data.2 .* stay on fra"));
+
+            federation.isolate("fra");
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation
+                                    .status()
+                                    .primary()
+                                    .equals(Optional.of(new ClusterName("lon"))));
+            federation.place("lon");
+            federation.member("lon").createClaimDirectory("data-orders-2");
+            federation.scale(3);
+
+            await().atMost(TIMEOUT).until(() -> hasCopies(federation, "lon", 3));
+            assertThat(federation.member("lon").listGroups())
+                    .allMatch(group -> group.spec().role() == VolumeGroup.Role.Primary);
+        }
+    }
+
+    private static void protectThreePods(ReplicationTestbed federation) throws IOException {
+        for (String claim : CLAIMS) {
+            Files.writeString(
+                    federation.member("fra").createClaimDirectory(claim).resolve("name"), claim);
+        }
+        federation.protect("fra", "fra");
+        federation.scale(CLAIMS.size());
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        federation.status().replicas().stream()
+                                        .anyMatch(replica ->
+                                                hasCopies(federation, replica.member().value(), 3))
+                                && federation.status().phase().equals("Protected"));
+    }
+
+    private static boolean hasCopies(ReplicationTestbed federation, String member, int groups) {
+        List<VolumeGroup> found = federation.member(member).listGroups();
+        return found.size() == groups
+                && found.stream().allMatch(group -> group.status().verified());
+    }
+}
