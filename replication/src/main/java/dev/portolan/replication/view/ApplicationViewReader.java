@@ -37,6 +37,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -144,7 +145,7 @@ public final class ApplicationViewReader {
             try {
                 groups.add(read.get());
             } catch (ExecutionException e) {
-                Throwables.throwIfUnchecked(e.getCause());
+                Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
                 throw new InterruptedException("a read of the volume groups was interrupted");
             }
         }
