@@ -58,6 +58,8 @@ class FailoverFencingTest {
     private VolumeLease lease = lease(true, B);
     private VolumeGroup.Spec specOfB =
             VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Secondary, List.of(), FIRST);
+    private VolumeGroup.Spec specOfA =
+            VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Secondary, List.of(), SECOND);
     private VolumeGroupStatus statusOfB =
             VolumeGroupStatus.EMPTY
                     .withFencing(FIRST, false, Optional.empty())
@@ -177,6 +179,34 @@ class FailoverFencingTest {
     }
 
     @Test
+    void keepsReplacedTermsForOneLeaseAfterThePrimaryConfirmedTheirSuccessor() {
+        members.put(A, FencingFixture.member(A, true, true, 0));
+        VolumeLease.Entry old = lease(true, C).entries().getFirst();
+        var successor = new LeaseTerms(FIRST, 2, A, List.of(), 2);
+        lease =
+                new VolumeLease(
+                        FencingFixture.GROUP,
+                        FIRST,
+                        A,
+                        List.of(old, new VolumeLease.Entry(successor, true)));
+        VolumeGroupStatus writing = statusOfB.withFencing(FIRST, true, Optional.empty());
+        specOfA = VolumeGroup.Spec.of(FencingFixture.GROUP, Role.Primary, List.of(), FIRST);
+
+        statusOfA = Optional.of(writing.withLease(new VolumeGroup.LeaseStatus(1, 8, 0)));
+        reconcileAt(0, 100);
+        assertThat(lease.entries()).as("while the primary still uses them").contains(old);
+
+        statusOfA = Optional.of(writing.withLease(new VolumeGroup.LeaseStatus(2, 2, 0)));
+        reconcileAt(101, 109);
+        assertThat(lease.entries())
+                .as("until their own duration and the drift have passed")
+                .contains(old);
+
+        reconcileAt(110);
+        assertThat(lease.entries()).doesNotContain(old);
+    }
+
+    @Test
     void leaseSurvivesItsEncoding() {
         assertThat(VolumeLease.read(lease.toDocument())).isEqualTo(lease);
     }
@@ -206,16 +236,7 @@ class FailoverFencingTest {
         for (int second : seconds) {
             Map<ClusterName, VolumeGroup> reports =
                     new HashMap<>(Map.of(B, volumeGroup(specOfB, statusOfB)));
-            statusOfA.ifPresent(reported ->
-                    reports.put(
-                            A,
-                            volumeGroup(
-                                    VolumeGroup.Spec.of(
-                                            FencingFixture.GROUP,
-                                            Role.Secondary,
-                                            List.of(),
-                                            SECOND),
-                                    reported)));
+            statusOfA.ifPresent(reported -> reports.put(A, volumeGroup(specOfA, reported)));
             var group =
                     new GroupView(
                             FencingFixture.GROUP,
