@@ -1,7 +1,9 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.DurableFileOps;
 
@@ -27,9 +29,15 @@ final class LedgerFile {
             return Optional.empty();
         }
         try {
-            return Optional.of(
-                    Json.read(Document.parse(Files.readAllBytes(file)).node(), EpochLedger.class));
-        } catch (IOException e) {
+            EpochLedger ledger =
+                    Json.read(Document.parse(Files.readAllBytes(file)).node(), EpochLedger.class);
+            if (ledger.group() == null
+                    || ledger.epochSeen() == null
+                    || !GroupName.parse(ledger.group()).namespace().equals(ledger.namespace())) {
+                throw new IllegalArgumentException("it lacks the group or the epoch");
+            }
+            return Optional.of(ledger);
+        } catch (IOException | DocumentException | IllegalArgumentException e) {
             throw new ReplicationException("cannot read " + file, e);
         }
     }

@@ -4,8 +4,10 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.WriteGate;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Fences pods' writes in a member cluster, so that only one member at a time writes a replicated
@@ -16,12 +18,26 @@ public final class MemberWriteGate implements WriteGate {
     private record Claim(Namespace namespace, String name) {}
 
     private final Map<Claim, GroupWriteGate> gates = new ConcurrentHashMap<>();
+    private final List<String> suspects = new CopyOnWriteArrayList<>();
 
     /** Routes all future writes to the ledger's claims through {@code gate}. */
     void register(EpochLedger ledger, GroupWriteGate gate) {
         for (String claim : ledger.claims()) {
             gates.put(new Claim(ledger.namespace(), claim), gate);
         }
+    }
+
+    /**
+     * Denies writes to the namespace's claims outside any group, because they may belong to a group
+     * whose ledger is unreadable.
+     */
+    void suspect(String namespace) {
+        suspects.add(namespace);
+    }
+
+    /** Undoes one call of {@link #suspect}. */
+    void clearSuspicion(String namespace) {
+        suspects.remove(namespace);
     }
 
     /** Permits all future writes to the ledger's claims. */
@@ -34,6 +50,9 @@ public final class MemberWriteGate implements WriteGate {
         GroupWriteGate gate = gates.get(new Claim(namespace, claim));
         if (gate != null) {
             return gate.tryWrite(write);
+        }
+        if (suspects.contains(namespace.name())) {
+            return new Denied("the ledger of a volume group in " + namespace + " is unreadable");
         }
         write.run(Epoch.NONE);
         return new Permitted(Epoch.NONE);

@@ -42,6 +42,7 @@ final class NodeGroups implements AutoCloseable {
     private final MemberVolumeApi api;
     private final PodFence pods;
     private final Path dataDirectory;
+    private final UnreadableLedgers ledgers;
     private final Map<GroupName, HostedGroup> hosted = new ConcurrentHashMap<>();
     private final Map<GroupName, GenerationStore> stores = new ConcurrentHashMap<>();
 
@@ -57,6 +58,7 @@ final class NodeGroups implements AutoCloseable {
     NodeGroups(GroupEnvironment environment, Path dataDirectory) {
         this.environment = environment;
         this.dataDirectory = dataDirectory;
+        ledgers = new UnreadableLedgers(environment);
         api = environment.ports().member();
         pods = environment.ports().node().pods();
     }
@@ -66,7 +68,7 @@ final class NodeGroups implements AutoCloseable {
         Files.createDirectories(dataDirectory);
         try (Stream<Path> directories = Files.list(dataDirectory)) {
             for (Path directory : directories.toList()) {
-                new LedgerFile(directory).read().ifPresent(this::start);
+                ledgers.read(directory).ifPresent(this::start);
             }
         }
     }
@@ -131,11 +133,16 @@ final class NodeGroups implements AutoCloseable {
         } else if (!hosted.containsKey(name)) {
             var file = new LedgerFile(directory(name));
             store(name); // creates the directory
-            EpochLedger ledger = file.read().orElseGet(() -> EpochLedger.adopt(current));
+            Optional<EpochLedger> stored = ledgers.read(directory(name));
+            if (stored.isEmpty() && ledgers.report(name, directory(name))) {
+                return;
+            }
+            EpochLedger ledger = stored.orElseGet(() -> EpochLedger.adopt(current));
             file.write(ledger);
             requested.remove(name);
             handedOver.remove(name);
             start(ledger).agent().setDesired(current);
+            ledgers.clear(directory(name));
             LOG.info(
                     "event=group-hosted member={} node={} group={}",
                     environment.self(),
@@ -212,16 +219,19 @@ final class NodeGroups implements AutoCloseable {
         Optional.ofNullable(hosted.remove(name)).ifPresent(HostedGroup::close);
         handedOver.add(name); // so that a failure below is retried
         var file = new LedgerFile(directory(name));
-        file.read()
-                .ifPresent(ledger -> {
-                    if (stopPods) {
-                        pods.stop(GroupClaims.of(ledger));
-                    }
-                    pods.release(GroupClaims.of(ledger));
-                    environment.gate().unregister(ledger);
-                });
+        Optional<EpochLedger> ledger = ledgers.read(directory(name));
+        GroupClaims claims =
+                ledger.map(GroupClaims::of).orElseGet(() -> new GroupClaims(name, List.of()));
+        if (Files.exists(directory(name).resolve(LedgerFile.NAME))) {
+            if (stopPods) {
+                pods.stop(claims);
+            }
+            pods.release(claims);
+        }
+        ledger.ifPresent(environment.gate()::unregister);
         store(name).dropDiverged(new Epoch(Long.MAX_VALUE), Generation.NONE);
         file.delete();
+        ledgers.clear(directory(name));
         stores.remove(name);
         requested.remove(name);
         handedOver.remove(name);
