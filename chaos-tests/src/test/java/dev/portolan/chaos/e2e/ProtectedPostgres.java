@@ -226,6 +226,15 @@ final class ProtectedPostgres implements AutoCloseable {
         return onPrimary().run("exec", POD, "-c", "postgres", "--", "psql", "-Atc", statement);
     }
 
+    /** Accepts the loss of a restore, after checking that the reported bounds cover it. */
+    void assertRestoreReportsItsLoss() {
+        Instant after = Instant.parse(status("lastRecovery.lostAfter"));
+        Instant until = Instant.parse(status("lastRecovery.lostUntil"));
+        assertThat(newlyLost())
+                .isNotEmpty()
+                .allSatisfy(commit -> assertThat(commit.time()).isBetween(after, until));
+    }
+
     /** Ends the protection, and waits until the members have no VolumeGroup. */
     void unprotect() {
         control().run("delete", APPLICATION, "--ignore-not-found", "--timeout=120s");

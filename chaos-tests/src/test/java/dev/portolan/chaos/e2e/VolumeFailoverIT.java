@@ -12,11 +12,14 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /** The disaster recovery story: an unmodified PostgreSQL survives the loss of its cluster. */
 @EndToEnd
@@ -172,6 +175,56 @@ class VolumeFailoverIT {
     }
 
     @Order(5)
+    @Test
+    void restoresADroppedTableAndFetchesWhatTheRestoreReplaced(@TempDir Path directory) {
+        postgres.control()
+                .run(
+                        "patch",
+                        "replicationpolicy/ten-seconds",
+                        "--type=merge",
+                        "--patch={\"spec\": {\"retention\": {\"latest\": 50}}}");
+        postgres.sql("create table precious as select 42 as answer");
+        Instant created = Instant.now();
+        eventually(() ->
+                assertThat(Instant.parse(postgres.status("restorePoints.default[0].time")))
+                        .isAfter(created));
+        Instant beforeDrop = Instant.now();
+        postgres.sql("drop table precious");
+        String epoch = postgres.status("epoch");
+
+        System.out.println(
+                postgres.dr("restore", "--as-of", beforeDrop.toString(), "--yes").success());
+
+        postgres.awaitCommitAfter(Instant.now());
+        assertThat(postgres.sql("select answer from precious")).isEqualTo("42");
+        postgres.assertRestoreReportsItsLoss();
+
+        System.out.println(
+                postgres.dr(
+                                "fetch",
+                                "--epoch",
+                                epoch,
+                                "--output-dir",
+                                directory.toString(),
+                                "--member-kubeconfig",
+                                federation.memberKubeconfig(postgres.primary()).toString())
+                        .success());
+        Path archive =
+                directory.resolve(
+                        postgres.control()
+                                        .field(
+                                                "protectedapplication/postgres",
+                                                "{.metadata.namespace}")
+                                + "_postgres_default-e"
+                                + epoch
+                                + ".tar");
+        assertThat(CommandResult.run(List.of("tar", "-tf", archive.toString()), "").success())
+                .containsPattern("data-postgres-0/.*global/pg_control");
+        postgres.dr("discard", "--yes").success();
+        eventually(() -> assertThat(postgres.status("divergences[*].epoch")).isEmpty());
+    }
+
+    @Order(6)
     @Test
     void keepsItsDataAndRunsWithoutTheGateWhenProtectionEnds() {
         postgres.unprotect();

@@ -36,7 +36,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /** {@code portolan dr}: shows and moves the primaries of applications with replicated volumes. */
-@Command(name = "dr", description = "Shows and recovers applications whose volumes are replicated.")
+@Command(
+        name = "dr",
+        subcommands = {DrRestoreCommand.class, DrFetchCommand.class},
+        description = "Shows and recovers applications whose volumes are replicated.")
 public final class DrCommand {
     @Spec private CommandSpec spec;
     @Mixin private ControlAccessOptions server;
@@ -48,8 +51,8 @@ public final class DrCommand {
                 paramLabel = "MEMBER",
                 description =
                         "The new primary, or the member of a drill (default: the replica with the"
-                            + " newest copy; for a failback, the preferred member or else the"
-                            + " previous primary).")
+                                + " newest copy; for a failback, the preferred member or else the"
+                                + " previous primary).")
         private @Nullable ClusterName member;
     }
 
@@ -159,7 +162,7 @@ public final class DrCommand {
             name = "drill",
             description =
                     "Starts an isolated copy of the application from a replica, records the time"
-                        + " until it is ready, and removes it. The application keeps running.")
+                            + " until it is ready, and removes it. The application keeps running.")
     int drill(
             @Mixin MoveOptions options,
             @Option(
@@ -168,7 +171,7 @@ public final class DrCommand {
                             defaultValue = "0",
                             description =
                                     "Keeps the copy for inspection, even if it fails (default: 0;"
-                                        + " at most a day).")
+                                            + " at most a day).")
                     long keepSeconds,
             @Option(
                             names = "--ready-timeout",
@@ -176,7 +179,7 @@ public final class DrCommand {
                             defaultValue = "" + DrillOptions.DEFAULT_TIMEOUT_SECONDS,
                             description =
                                     "The time within which the copy must become ready (default:"
-                                        + " ${DEFAULT-VALUE}; at most a day).")
+                                            + " ${DEFAULT-VALUE}; at most a day).")
                     long timeoutSeconds)
             throws InterruptedException, IOException {
         DrillOptions limits;
@@ -281,7 +284,7 @@ public final class DrCommand {
         }
     }
 
-    private static void confirm(PrintWriter prompt) throws IOException {
+    static void confirm(PrintWriter prompt) throws IOException {
         prompt.print("Proceed? [y/N] ");
         prompt.flush();
         String answer =
@@ -297,7 +300,7 @@ public final class DrCommand {
         return spec.commandLine().getOut();
     }
 
-    private static void print(PrintWriter writer, String text) {
+    static void print(PrintWriter writer, String text) {
         writer.println(text);
         writer.flush();
     }

@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.replication.linux.Descriptor;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -97,7 +98,13 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
         for (Divergence.Located kept : status.divergences()) {
             notes.add("Unreplicated writes: " + describe(kept));
             if (!kept.node().isEmpty()) {
-                notes.add("  fetch:   " + fetchCommand(kept));
+                notes.add(
+                        "  fetch:   portolan dr fetch %s -n %s --epoch %s --member-kubeconfig KUBECONFIG_OF_%s"
+                                .formatted(
+                                        application.name(),
+                                        application.namespace(),
+                                        kept.epoch(),
+                                        kept.member()));
             }
             notes.add(
                     "  discard: portolan dr discard %s -n %s --epoch %s"
@@ -112,20 +119,7 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
                         kept.member(),
                         kept.bytes(),
                         kept.epoch(),
-                        kept.node().isEmpty() ? "" : kept.node() + ":",
-                        kept.path());
-    }
-
-    /** Returns a shell command. The member reports the node and the path, so both are quoted. */
-    private static String fetchCommand(Divergence.Located kept) {
-        return "scp -r -- %s %s-e%s"
-                .formatted(
-                        quote("root@" + kept.node() + ":" + kept.path()),
-                        kept.group(),
-                        kept.epoch());
-    }
-
-    private static String quote(String word) {
-        return "'" + word.replace("'", "'\\''") + "'";
+                        kept.node().isEmpty() ? "" : Descriptor.printable(kept.node()) + ":",
+                        Descriptor.printable(kept.path()));
     }
 }

@@ -57,6 +57,9 @@ public record RecoveryPlan(RecoveryOperation.Type type, List<Move> moves) {
             List<ProtectedApplication> applications,
             Optional<ClusterName> target,
             Predicate<ClusterName> ready) {
+        if (type == RecoveryOperation.Type.Restore) {
+            throw new ClientException("`portolan dr restore` shows its own plan before it asks");
+        }
         List<List<ProtectedApplication>> waves;
         try {
             waves = RecoveryOrder.waves(applications);

@@ -76,6 +76,26 @@ public final class RecoveryRun {
         return List.copyOf(outcomes.values());
     }
 
+    /** Runs a restore, and returns its outcome. */
+    public Outcome execute(RestorePlan plan) throws InterruptedException {
+        ProtectedApplication application = plan.application();
+        RecoveryOperation operation =
+                client.create(
+                        application.namespace(),
+                        new RecoveryOperation.Spec(
+                                application.name(),
+                                RecoveryOperation.Type.Restore,
+                                application.status().primary(),
+                                Optional.of(application.status().epoch()),
+                                /* acceptDataLoss= */ true,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(plan.choice())));
+        print(application.qualifiedName(), "created recoveryoperation/" + operation.name());
+        await(new ArrayList<>(List.of(operation)));
+        return outcomes.values().iterator().next();
+    }
+
     private Optional<RecoveryOperation> start(
             RecoveryOperation.Type type,
             RecoveryPlan.Move move,
@@ -113,7 +133,8 @@ public final class RecoveryRun {
                                     Optional.of(expected),
                                     type == RecoveryOperation.Type.Failover,
                                     attestStopped,
-                                    drill));
+                                    drill,
+                                    Optional.empty()));
             print(application, "created recoveryoperation/" + operation.name());
             return Optional.of(operation);
         } catch (ClientException e) {

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -84,7 +85,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param epoch the fencing epoch, which increases with each change of primary
      * @param replicas the state of each copy
      * @param phase {@code Protecting}, {@code Protected}, {@code FailingOver}, {@code FailingBack},
-     *     {@code Relocating}, {@code Fenced} or {@code FencingUnverified}
+     *     {@code Relocating}, {@code Restoring}, {@code Fenced} or {@code FencingUnverified}
      * @param target the member that becomes primary as soon as the workload's pod runs there
      * @param recovery the move of the primary that is in progress
      * @param lastRecovery the latest completed move
@@ -92,6 +93,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      *     because a RecoveryOperation moved the primary away
      * @param lastDrill the outcome of the latest drill
      * @param divergences the unreplicated writes that former primaries have kept
+     * @param restorePoints the generations that the primary retains, by volume group and newest
+     *     first
      */
     public record Status(
             Optional<ClusterName> primary,
@@ -105,7 +108,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             Optional<Recovery> lastRecovery,
             Optional<ClusterName> failbackSuspended,
             Optional<DrillResult> lastDrill,
-            List<Divergence.Located> divergences) {
+            List<Divergence.Located> divergences,
+            Map<String, List<RestorePoint>> restorePoints) {
         public static final Status EMPTY =
                 new Status(
                         Optional.empty(),
@@ -119,7 +123,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        List.of());
+                        List.of(),
+                        Map.of());
 
         public Status {
             primary = primary == null ? Optional.empty() : primary;
@@ -128,6 +133,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             reason = reason == null ? "" : reason;
             replicas = Json.listOrEmpty(replicas);
             divergences = Json.listOrEmpty(divergences);
+            restorePoints = Json.mapOrEmpty(restorePoints);
             conditions = Json.listOrEmpty(conditions);
             target = target == null ? Optional.empty() : target;
             recovery = recovery == null ? Optional.empty() : recovery;
@@ -154,7 +160,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     lastRecovery,
                     failbackSuspended,
                     lastDrill,
-                    divergences);
+                    divergences,
+                    restorePoints);
         }
 
         public Status withPhase(String newPhase, String newReason) {
@@ -170,7 +177,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     lastRecovery,
                     failbackSuspended,
                     lastDrill,
-                    divergences);
+                    divergences,
+                    restorePoints);
         }
 
         public Status withRecoveries(
@@ -189,7 +197,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     last,
                     suspended,
                     lastDrill,
-                    divergences);
+                    divergences,
+                    restorePoints);
         }
 
         public Status withDivergences(List<Divergence.Located> newDivergences) {
@@ -205,7 +214,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     lastRecovery,
                     failbackSuspended,
                     lastDrill,
-                    newDivergences);
+                    newDivergences,
+                    restorePoints);
         }
 
         public Status withReplicas(List<Replica> newReplicas) {
@@ -221,7 +231,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     lastRecovery,
                     failbackSuspended,
                     lastDrill,
-                    divergences);
+                    divergences,
+                    restorePoints);
         }
 
         public Status withConditions(List<Condition> newConditions) {
@@ -237,7 +248,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     lastRecovery,
                     failbackSuspended,
                     lastDrill,
-                    divergences);
+                    divergences,
+                    restorePoints);
         }
 
         public Status withTarget(Optional<ClusterName> newTarget) {
@@ -253,7 +265,25 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     lastRecovery,
                     failbackSuspended,
                     lastDrill,
-                    divergences);
+                    divergences,
+                    restorePoints);
+        }
+
+        public Status withRestorePoints(Map<String, List<RestorePoint>> newPoints) {
+            return new Status(
+                    primary,
+                    epoch,
+                    phase,
+                    reason,
+                    replicas,
+                    conditions,
+                    target,
+                    recovery,
+                    lastRecovery,
+                    failbackSuspended,
+                    lastDrill,
+                    divergences,
+                    newPoints);
         }
     }
 
@@ -328,6 +358,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             return spec.preferredMember().or(() -> status.lastRecovery().map(Recovery::from));
         }
         return status.recovery()
+                .filter(move -> move.type() != RecoveryOperation.Type.Restore)
                 .map(Recovery::to)
                 .filter(ready)
                 .or(() ->

@@ -91,6 +91,21 @@ public record Recovery(
                 durationSeconds);
     }
 
+    /** Returns this move as a rollback of its old primary to a restore point of the given time. */
+    public Recovery rolledBack(Instant pointTime) {
+        return new Recovery(
+                RecoveryOperation.Type.Restore,
+                from,
+                from,
+                epoch,
+                generation,
+                lostAfter.filter(pointTime::isAfter).or(() -> Optional.of(pointTime)),
+                lostUntil,
+                maxLossSeconds,
+                startTime,
+                durationSeconds);
+    }
+
     /** Closes the loss interval, if it is open, because no earlier primary can write any more. */
     public Recovery fencedAt(Instant now) {
         if (lostAfter.isEmpty() || lostUntil.isPresent()) {
@@ -127,11 +142,12 @@ public record Recovery(
 
     /** Returns the sentence with which events, the log and the command line report this move. */
     public String describe() {
-        return "%s from %s to %s%s; %s"
+        return "%s %s%s; %s"
                 .formatted(
                         type.name().toLowerCase(Locale.ROOT),
-                        from,
-                        to,
+                        type == RecoveryOperation.Type.Restore
+                                ? "on " + to
+                                : "from " + from + " to " + to,
                         durationSeconds
                                 .map(seconds ->
                                         " took %d s (epoch %s, generation %s)"
@@ -142,7 +158,9 @@ public record Recovery(
 
     private String describeLoss() {
         if (lostAfter.isEmpty()) {
-            return "nothing is lost";
+            return type == RecoveryOperation.Type.Restore
+                    ? "the volumes are still unchanged"
+                    : "nothing is lost";
         }
         if (lostUntil.isEmpty() || maxLossSeconds.isEmpty()) {
             return describeOpenLoss(lostAfter.get(), from);

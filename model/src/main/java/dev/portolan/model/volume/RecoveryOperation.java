@@ -34,7 +34,9 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
         /** Relocates to the preferred member, or else to the previous primary. */
         Failback,
         /** Starts an isolated copy of the application on a replica, and moves nothing. */
-        Drill
+        Drill,
+        /** Rolls the primary's volumes back to an older generation, and loses the later writes. */
+        Restore
     }
 
     public enum Phase {
@@ -50,7 +52,8 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
      * @param application the name of a ProtectedApplication in the same namespace
      * @param target the new primary; by default {@link ProtectedApplication#defaultTarget}
      * @param expectedEpoch a precondition on the application's {@code status.epoch}
-     * @param acceptDataLoss must be true for a failover
+     * @param acceptDataLoss must be true for a failover or a restore
+     * @param restore the generations to which a Restore rolls back
      * @param attestStopped a member on which, as the author has verified, the application has
      *     stopped and cannot restart; replaces the proof of fencing for that member
      * @param drill the time limits of a drill
@@ -62,7 +65,8 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             Optional<Epoch> expectedEpoch,
             boolean acceptDataLoss,
             Optional<ClusterName> attestStopped,
-            Optional<DrillOptions> drill) {
+            Optional<DrillOptions> drill,
+            Optional<RestorePoint.Choice> restore) {
         public Spec {
             target = target == null ? Optional.empty() : target;
             expectedEpoch = expectedEpoch == null ? Optional.empty() : expectedEpoch;
@@ -70,6 +74,11 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             drill = drill == null ? Optional.empty() : drill;
             if (drill.isPresent() && type != Type.Drill) {
                 throw new IllegalArgumentException("drill applies only to a Drill");
+            }
+            restore = restore == null ? Optional.empty() : restore;
+            if (restore.isPresent() != (type == Type.Restore)) {
+                throw new IllegalArgumentException(
+                        "a Restore needs the field restore, and no other type has it");
             }
             if (attestStopped.isPresent() && type != Type.Failover) {
                 throw new IllegalArgumentException("attestStopped applies only to a Failover");
@@ -84,6 +93,7 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
      * @param startEpochs the epoch of each volume group when the operation started; a group that
      *     has left its epoch for another member is not moved again
      * @param recovery the completed move and its loss
+     * @param restorePoints the generation of each volume group that a Restore has chosen
      * @param drill the outcome of a drill, whose operation runs for as long as its copy is kept
      */
     public record Status(
@@ -95,7 +105,8 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
             Optional<Instant> completionTime,
             Optional<Recovery> recovery,
             Optional<DrillResult> drill,
-            List<Condition> conditions) {
+            List<Condition> conditions,
+            Map<String, RestorePoint> restorePoints) {
         public static final Status PENDING =
                 new Status(
                         Phase.Pending,
@@ -106,13 +117,15 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        List.of());
+                        List.of(),
+                        Map.of());
 
         public Status {
             phase = phase == null ? Phase.Pending : phase;
             message = message == null ? "" : message;
             target = target == null ? Optional.empty() : target;
             startEpochs = Json.mapOrEmpty(startEpochs);
+            restorePoints = Json.mapOrEmpty(restorePoints);
             startTime = startTime == null ? Optional.empty() : startTime;
             completionTime = completionTime == null ? Optional.empty() : completionTime;
             recovery = recovery == null ? Optional.empty() : recovery;
@@ -131,8 +144,29 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                             Optional.empty(),
                             Optional.empty(),
                             Optional.empty(),
-                            List.of())
+                            List.of(),
+                            Map.of())
                     .running("Started", "moving the primary to " + target, now);
+        }
+
+        /** Returns the status of a Restore that starts now. */
+        public static Status restoring(
+                ClusterName primary,
+                Map<String, Epoch> epochs,
+                Map<String, RestorePoint> points,
+                Instant now) {
+            return new Status(
+                            Phase.Running,
+                            "",
+                            Optional.of(primary),
+                            epochs,
+                            Optional.of(now),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            List.of(),
+                            points)
+                    .running("Started", "rolling back the volumes on " + primary, now);
         }
 
         public Status running(String reason, String text, Instant now) {
@@ -164,7 +198,8 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                     completionTime,
                     recovery,
                     Optional.of(result),
-                    conditions);
+                    conditions,
+                    restorePoints);
         }
 
         private Status next(Phase nextPhase, Condition condition, Optional<Recovery> result) {
@@ -179,7 +214,8 @@ public record RecoveryOperation(Namespace namespace, String name, Spec spec, Sta
                             : Optional.of(condition.lastTransitionTime()),
                     result,
                     drill,
-                    condition.mergeInto(conditions));
+                    condition.mergeInto(conditions),
+                    restorePoints);
         }
 
         /** Returns the reason of the condition {@value #SUCCEEDED}, or an empty string. */

@@ -57,6 +57,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
      * @param storage the templates for claims that do not exist yet
      * @param lease the terms under which this member renews its lease; only for a primary
      * @param discardDivergences the epochs whose unreplicated writes the agent deletes
+     * @param rollback the member's part in a Restore that is running
      */
     public record Spec(
             String group,
@@ -73,7 +74,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             Workload workload,
             Optional<LeaseTerms> lease,
             List<Epoch> discardDivergences,
-            MoverSettings mover) {
+            MoverSettings mover,
+            Optional<Rollback> rollback) {
         public Spec {
             claims = Json.listOrEmpty(claims);
             claims.forEach(VolumeGroup::requireClaimName);
@@ -83,6 +85,7 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
             storage = Json.listOrEmpty(storage);
             workload = workload == null ? Workload.DEFAULT : workload;
             discardDivergences = Json.listOrEmpty(discardDivergences);
+            rollback = rollback == null ? Optional.empty() : rollback;
             mover = mover == null ? MoverSettings.DEFAULT : mover;
             lease = lease == null ? Optional.empty() : lease;
         }
@@ -104,7 +107,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     Workload.DEFAULT,
                     Optional.empty(),
                     List.of(),
-                    MoverSettings.DEFAULT);
+                    MoverSettings.DEFAULT,
+                    Optional.empty());
         }
 
         public Spec withTerm(Term newTerm) {
@@ -123,7 +127,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     workload,
                     lease,
                     discardDivergences,
-                    mover);
+                    mover,
+                    rollback);
         }
 
         public Spec withPrimary(Optional<ClusterName> newPrimary) {
@@ -142,7 +147,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     workload,
                     lease,
                     discardDivergences,
-                    mover);
+                    mover,
+                    rollback);
         }
 
         public Spec withLease(Optional<LeaseTerms> newLease, long newRenewed) {
@@ -161,7 +167,8 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, VolumeGro
                     workload,
                     newLease,
                     discardDivergences,
-                    mover);
+                    mover,
+                    rollback);
         }
     }
 

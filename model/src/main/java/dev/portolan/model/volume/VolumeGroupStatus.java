@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param stepDown present once a demoted primary has stopped writing
  * @param witnessPort the port on which the agent votes on the primary's lease
  * @param divergences the unreplicated writes that this member kept when it lost the primary role
+ * @param retained the generations to which this member can roll back
  */
 public record VolumeGroupStatus(
         Epoch epochSeen,
@@ -42,7 +43,8 @@ public record VolumeGroupStatus(
         int witnessPort,
         LeaseStatus lease,
         VolumeGroupHost host,
-        List<Divergence> divergences) {
+        List<Divergence> divergences,
+        RestorePoint.Report retained) {
     public static final VolumeGroupStatus EMPTY =
             new VolumeGroupStatus(
                     Epoch.NONE,
@@ -60,7 +62,8 @@ public record VolumeGroupStatus(
                     0,
                     LeaseStatus.NONE,
                     VolumeGroupHost.NONE,
-                    List.of());
+                    List.of(),
+                    RestorePoint.Report.NONE);
 
     public VolumeGroupStatus {
         epochSeen = epochSeen == null ? Epoch.NONE : epochSeen;
@@ -70,6 +73,7 @@ public record VolumeGroupStatus(
         claimBytes = Json.mapOrEmpty(claimBytes);
         sent = Json.listOrEmpty(sent);
         divergences = Json.listOrEmpty(divergences);
+        retained = retained == null ? RestorePoint.Report.NONE : retained;
         message = message == null ? "" : message;
         generationEpoch = generationEpoch == null ? Epoch.NONE : generationEpoch;
         stepDown = stepDown == null ? Optional.empty() : stepDown;
@@ -95,7 +99,8 @@ public record VolumeGroupStatus(
                 witnessPort,
                 lease,
                 host,
-                divergences);
+                divergences,
+                retained);
     }
 
     public VolumeGroupStatus withGeneration(
@@ -119,7 +124,8 @@ public record VolumeGroupStatus(
                 witnessPort,
                 lease,
                 host,
-                divergences);
+                divergences,
+                retained);
     }
 
     public VolumeGroupStatus withTransfers(int newReceiverPort, List<TargetProgress> newSent) {
@@ -139,7 +145,8 @@ public record VolumeGroupStatus(
                 witnessPort,
                 lease,
                 host,
-                divergences);
+                divergences,
+                retained);
     }
 
     public VolumeGroupStatus withMessage(String newMessage) {
@@ -159,7 +166,8 @@ public record VolumeGroupStatus(
                 witnessPort,
                 lease,
                 host,
-                divergences);
+                divergences,
+                retained);
     }
 
     public VolumeGroupStatus withWitnessPort(int newWitnessPort) {
@@ -179,7 +187,8 @@ public record VolumeGroupStatus(
                 newWitnessPort,
                 lease,
                 host,
-                divergences);
+                divergences,
+                retained);
     }
 
     public VolumeGroupStatus withLease(LeaseStatus newLease) {
@@ -199,7 +208,8 @@ public record VolumeGroupStatus(
                 witnessPort,
                 newLease,
                 host,
-                divergences);
+                divergences,
+                retained);
     }
 
     public VolumeGroupStatus withHost(VolumeGroupHost newHost) {
@@ -219,6 +229,7 @@ public record VolumeGroupStatus(
                 witnessPort,
                 lease,
                 newHost,
-                divergences);
+                divergences,
+                retained);
     }
 }

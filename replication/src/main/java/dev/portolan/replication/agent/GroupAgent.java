@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
+import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.SnapshotConsistency;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -105,6 +106,13 @@ final class GroupAgent {
     void setDesired(VolumeGroup newest) {
         Epoch epochSeen = ledger.get().epochSeen();
         if (newest.spec().epoch().compareTo(epochSeen) >= 0) {
+            generations
+                    .store()
+                    .spare(
+                            newest.spec()
+                                    .rollback()
+                                    .map(Rollback::generation)
+                                    .orElse(Generation.NONE));
             generations.store().retain(newest.spec().mover().retention());
             replicator.limitBandwidth(newest.spec().mover().bytesPerSecond());
             desired = Optional.of(newest);
@@ -235,6 +243,7 @@ final class GroupAgent {
                 0,
                 leaseRenewer.report(),
                 pods.report(current, current.isWriter() && denial.isEmpty()),
-                engine.divergences());
+                engine.divergences(),
+                engine.retained(desired.flatMap(volumeGroup -> volumeGroup.spec().rollback())));
     }
 }

@@ -21,6 +21,7 @@ final class GroupPods {
     private final GroupWriteGate gate;
     private final HookRunner hooks;
     private volatile boolean draining;
+    private boolean holdingMounts;
     private volatile Map<String, Long> claimBytes = Map.of();
 
     /** The epoch whose promotion needed the workload's pod. */
@@ -151,7 +152,17 @@ final class GroupPods {
 
     /** Ends what {@link #awaitForReading} started. */
     void finishReading() {
-        fence.keepMounted(claims(), false);
+        if (!holdingMounts) {
+            fence.keepMounted(claims(), false);
+        }
+    }
+
+    /** Keeps the claims mounted on this node whatever the workload's pods do, or stops doing so. */
+    void holdMounts(boolean hold) {
+        holdingMounts = hold;
+        if (hold) {
+            fence.keepMounted(claims(), true);
+        }
     }
 
     /**

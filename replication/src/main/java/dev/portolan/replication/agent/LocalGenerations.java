@@ -4,6 +4,7 @@ import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.generation.DamagedGenerationException;
 import dev.portolan.replication.generation.GenerationManifest;
 import dev.portolan.replication.generation.GenerationStore;
 import dev.portolan.replication.generation.StagedGeneration;
@@ -11,6 +12,8 @@ import dev.portolan.replication.generation.StagedGeneration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,7 +26,7 @@ final class LocalGenerations {
 
     private final GenerationStore store;
     private Epoch cleanedUpEpoch = Epoch.NONE;
-    private boolean startupCheckDone;
+    private boolean checkDone;
     private volatile boolean verified;
 
     LocalGenerations(GenerationStore store) {
@@ -43,24 +46,46 @@ final class LocalGenerations {
     }
 
     /**
-     * On the first call, verifies the newest generation left by an earlier process, and quarantines
-     * it if it is corrupt.
+     * Verifies the newest generation once after the start, and once after each failed restore. If
+     * it is corrupt, it is quarantined, and the next one is verified.
      */
     void verifyOnce() {
-        if (startupCheckDone) {
+        if (checkDone) {
             return;
         }
-        Optional<GenerationManifest> newest = store.newest();
-        if (newest.isPresent() && !verified) {
-            try {
-                store.verify(newest.get());
-                verified = true;
-            } catch (ReplicationException e) {
-                LOG.warn("event=generation-damaged reason=\"{}\"", e.getMessage());
-                store.quarantine(newest.get());
-            }
+        checkDone = true;
+        while (!verified && store.newest().isPresent()) {
+            verified = isIntact(store.newest().orElseThrow());
         }
-        startupCheckDone = true;
+    }
+
+    /**
+     * Verifies a generation, and quarantines it if it is corrupt.
+     *
+     * @throws ReplicationException if it cannot be read, which says nothing about its content
+     */
+    boolean isIntact(GenerationManifest manifest) {
+        try {
+            store.verify(manifest);
+            return true;
+        } catch (ReplicationException e) {
+            if (!(e.getCause() instanceof DamagedGenerationException)) {
+                throw e;
+            }
+            LOG.warn("event=generation-damaged reason=\"{}\"", e.getMessage());
+            store.quarantine(manifest);
+            return false;
+        }
+    }
+
+    /**
+     * Restores a generation. If that fails, the newest one that is left counts as verified only
+     * after the next {@link #verifyOnce}.
+     */
+    void restore(GenerationManifest manifest, Map<String, Path> volumes) {
+        verified = false;
+        checkDone = false;
+        store.restore(manifest, volumes);
     }
 
     /** Commits a generation whose digests were computed or checked during staging. */

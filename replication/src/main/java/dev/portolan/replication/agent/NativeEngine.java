@@ -3,6 +3,8 @@ package dev.portolan.replication.agent;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.generation.DivergenceDirectories;
 
@@ -20,6 +22,7 @@ final class NativeEngine implements ReplicationEngine {
     private final GenerationReplicator replicator;
     private final GroupSnapshotter snapshotter;
     private final VolumeHandover handover;
+    private final VolumeRollback rollback;
     private final DivergenceDirectories divergences;
 
     NativeEngine(GroupEnvironment environment, GroupParts parts) {
@@ -30,17 +33,24 @@ final class NativeEngine implements ReplicationEngine {
         replicator = parts.replicator();
         snapshotter = new GroupSnapshotter(ports, parts.gate(), pods, generations);
         handover = new VolumeHandover(ports, generations);
+        rollback = new VolumeRollback(ports, ledger, generations, pods);
         divergences = new DivergenceDirectories(parts.directory());
     }
 
     @Override
     public String runNextAction(VolumeGroup volumeGroup) {
-        String message = runOnceMounted(volumeGroup);
+        // This comes first, because the action may be failing for lack of disk space.
         divergences.update(volumeGroup.spec().discardDivergences());
+        String message = runOnceMounted(volumeGroup);
+        rollback.prepare(volumeGroup.spec());
         return message;
     }
 
     private String runOnceMounted(VolumeGroup volumeGroup) {
+        if (rollback.isDue(volumeGroup.spec())) {
+            snapshotter.resetInterval();
+            return rollback.apply(volumeGroup);
+        }
         EpochLedger current = ledger.get();
         Optional<String> unmounted =
                 switch (current.nextAction(volumeGroup.spec().promote())) {
@@ -118,5 +128,10 @@ final class NativeEngine implements ReplicationEngine {
     @Override
     public List<Divergence> divergences() {
         return divergences.retained();
+    }
+
+    @Override
+    public RestorePoint.Report retained(Optional<Rollback> requested) {
+        return rollback.report(requested);
     }
 }

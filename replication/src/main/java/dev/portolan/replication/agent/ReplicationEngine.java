@@ -1,9 +1,12 @@
 package dev.portolan.replication.agent;
 
 import dev.portolan.model.volume.Divergence;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.Rollback;
 import dev.portolan.model.volume.VolumeGroup;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The data path of one volume group: the way in which its content reaches another member. Epochs,
@@ -24,4 +27,10 @@ interface ReplicationEngine {
 
     /** Returns the unreplicated writes that this member keeps. Thread-safe. */
     List<Divergence> divergences();
+
+    /**
+     * Returns the generations to which this member can roll back, given the spec's request.
+     * Thread-safe.
+     */
+    RestorePoint.Report retained(Optional<Rollback> requested);
 }

@@ -58,7 +58,7 @@ final class VolumeHandover {
                                                 + " of "
                                                 + ledger.group()
                                                 + " is not stored on this member"));
-        generations.store().restore(manifest, directories);
+        generations.restore(manifest, directories);
         generations.markRestored(ledger.epochSeen(), manifest);
         LOG.info(
                 "event=generation-installed group={} epoch={} generation={}",
@@ -69,12 +69,20 @@ final class VolumeHandover {
 
     /**
      * Returns a generation that the previous primary delivered after the leader chose {@code from}.
-     * It is complete and from the previous epoch, so it extends the same history.
+     * It is complete and from the previous epoch, so it extends the same history. If {@code from}
+     * is older than that epoch, a rollback may lie between the two, which the reported loss would
+     * not cover.
      */
     private Optional<GenerationManifest> newerFromPreviousEpoch(Epoch epoch, Generation from) {
         return generations
                 .newest()
                 .filter(newest -> newest.id().epoch().next().equals(epoch))
+                .filter(newest ->
+                        generations
+                                .store()
+                                .find(from)
+                                .map(chosen -> chosen.id().epoch().equals(newest.id().epoch()))
+                                .orElse(true))
                 .filter(newest -> newest.id().number().compareTo(from) > 0);
     }
 

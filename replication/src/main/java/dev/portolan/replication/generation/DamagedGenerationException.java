@@ -3,7 +3,7 @@ package dev.portolan.replication.generation;
 import java.io.IOException;
 
 /** Corruption of a generation. Any other {@link IOException} says nothing about its content. */
-final class DamagedGenerationException extends IOException {
+public final class DamagedGenerationException extends IOException {
     private static final long serialVersionUID = 1;
 
     DamagedGenerationException(String message) {

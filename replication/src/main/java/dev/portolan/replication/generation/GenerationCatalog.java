@@ -43,6 +43,7 @@ final class GenerationCatalog {
     private final Map<ClusterName, GenerationId> transferBases = new HashMap<>();
 
     private volatile Retention retention = Retention.DEFAULT;
+    private volatile Generation spared = Generation.NONE;
 
     GenerationCatalog(GroupName group, Path root) {
         this.group = group;
@@ -115,6 +116,10 @@ final class GenerationCatalog {
         transferBases.put(peer, id);
     }
 
+    void spare(Generation number) {
+        spared = number;
+    }
+
     void retain(Retention newRetention) {
         retention = newRetention;
     }
@@ -128,6 +133,10 @@ final class GenerationCatalog {
         transferBases.values().removeIf(id -> id.epoch().compareTo(manifest.id().epoch()) < 0);
         List<GenerationManifest> all = all();
         BitSet kept = retention.select(all.stream().map(GenerationManifest::snapshotTime).toList());
+        IntStream.range(0, all.size())
+                .filter(i -> all.get(i).id().number().compareTo(spared) <= 0)
+                .findFirst()
+                .ifPresent(kept::set);
         List<GenerationId> surplus =
                 IntStream.range(0, all.size())
                         .filter(i -> !kept.get(i))

@@ -83,6 +83,13 @@ public final class GenerationStore {
         catalog.retain(retention);
     }
 
+    /**
+     * Exempts the newest generation at or below this number from retention. It is not persisted.
+     */
+    public void spare(Generation number) {
+        catalog.spare(number);
+    }
+
     /** Returns the complete generations, newest first. */
     public List<GenerationManifest> all() {
         return catalog.all();

@@ -34,6 +34,13 @@ final class OperationAdmission {
         Optional<ClusterName> target =
                 spec.target()
                         .or(() -> view.application().defaultTarget(spec.type(), view::isReady));
+        if (spec.restore().isPresent()) {
+            return checkApplication(view, spec)
+                    .map(rejection ->
+                            RecoveryOperation.Status.PENDING.failed(
+                                    rejection.reason(), rejection.message(), now))
+                    .orElseGet(() -> RestoreProgress.start(context, spec, decisions));
+        }
         return checkApplication(view, spec)
                 .or(() ->
                         target.isEmpty()
@@ -56,6 +63,7 @@ final class OperationAdmission {
         if (view.grantedEpochs().size() < view.groups().size()) {
             return reject("NotProtected", "the application has no primary yet: " + status.reason());
         }
+
         if (spec.expectedEpoch().filter(expected -> !expected.equals(status.epoch())).isPresent()) {
             return reject(
                     "StaleEpoch",

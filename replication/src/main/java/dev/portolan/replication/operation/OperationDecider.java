@@ -125,6 +125,9 @@ public final class OperationDecider {
         ApplicationView view = context.view();
         Instant now = context.now().wall();
         RecoveryOperation.Status status = operation.status();
+        if (operation.spec().restore().isPresent()) {
+            return RestoreProgress.follow(context, status, application, decisions);
+        }
         ClusterName target = status.target().orElseThrow();
         if (RecoveryRecorder.settledPrimary(decisions).equals(Optional.of(target))) {
             Optional<Recovery> recovery =
@@ -188,7 +191,7 @@ public final class OperationDecider {
         return !end.isBefore(operation.status().startTime().orElseThrow());
     }
 
-    private static String grantReasons(List<GroupDecision> decisions) {
+    static String grantReasons(List<GroupDecision> decisions) {
         return decisions.stream()
                 .flatMap(decision -> decision.grant().stream())
                 .map(Grant::reason)

@@ -3,16 +3,19 @@ package dev.portolan.replication.operation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.replication.recovery.GrantCause;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.ReplicationEffect;
 import dev.portolan.replication.recovery.RequestedMove;
+import dev.portolan.replication.recovery.RollbackGrant;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
 
@@ -42,13 +45,21 @@ public final class RecoveryRecorder {
         Optional<Recovery> recovery = before.recovery();
         Optional<ClusterName> settled = settledPrimary(decisions);
         if (settled.isPresent()) {
+            boolean newEpoch = !status.epoch().equals(before.epoch());
+            Instant now = context.now().wall();
             Optional<Recovery> completed =
-                    recovery.filter(move ->
-                                    !move.from().equals(settled.get())
-                                            || (move.lostAfter().isPresent()
-                                                    && !status.epoch().equals(before.epoch())))
-                            .map(move ->
-                                    withGrants(move, decisions).completedAt(context.now().wall()));
+                    recovery.filter(_ -> newEpoch)
+                            .flatMap(move -> RestoreRecord.completed(move, decisions, now))
+                            .or(() ->
+                                    before.recovery()
+                                            .filter(move ->
+                                                    !move.from().equals(settled.get())
+                                                            || (move.type()
+                                                                            == RecoveryOperation
+                                                                                    .Type.Failover
+                                                                    && newEpoch))
+                                            .map(move ->
+                                                    withGrants(move, decisions).completedAt(now)));
             return status.withRecoveries(
                     Optional.empty(), completed.or(before::lastRecovery), suspended);
         }
@@ -57,7 +68,7 @@ public final class RecoveryRecorder {
             recovery = withRaise(context, recovery, raise);
         }
         if (recovery.isEmpty() && decisions.stream().anyMatch(RecoveryRecorder::isPlannedMove)) {
-            recovery = startPlannedMove(context);
+            recovery = startPlannedMove(context).or(() -> RestoreRecord.started(context));
         }
         if (raises.isEmpty()) {
             recovery =
@@ -87,6 +98,7 @@ public final class RecoveryRecorder {
         ProtectedApplication application = view.application();
         boolean movedByOperation =
                 view.runningOperation()
+                        .filter(operation -> operation.spec().restore().isEmpty())
                         .flatMap(operation -> operation.status().target())
                         .filter(view::isGrantedTo)
                         .isPresent();
@@ -129,6 +141,16 @@ public final class RecoveryRecorder {
                     .map(move ->
                             move.granted(raise.primary(), raise.expected().next(), raise.floor()));
         }
+        Optional<RestorePoint> point = RollbackGrant.pointOf(raise.reason());
+        if (point.isPresent()) {
+            return recovery.or(() -> RestoreRecord.started(context))
+                    .map(move ->
+                            move.granted(
+                                            raise.primary(),
+                                            raise.expected().next(),
+                                            point.get().generation())
+                                    .rolledBack(point.get().time()));
+        }
         if (cause != GrantCause.FAILOVER) {
             return recovery;
         }
@@ -147,8 +169,15 @@ public final class RecoveryRecorder {
                 Optional.ofNullable(group.volumeGroups().get(raise.primary()))
                         .flatMap(replica -> replica.status().cutTime())
                         .orElse(Instant.EPOCH);
+        Epoch replicaEpoch =
+                Optional.ofNullable(group.volumeGroups().get(raise.primary()))
+                        .map(replica -> replica.status().generationEpoch())
+                        .orElse(Epoch.NONE);
         return Optional.of(
-                recovery.orElseGet(() ->
+                recovery.map(move ->
+                                RestoreRecord.interrupted(
+                                        view, move, group.grant().orElseThrow(), replicaEpoch))
+                        .orElseGet(() ->
                                 Recovery.started(
                                         RecoveryOperation.Type.Failover,
                                         from,
@@ -196,7 +225,8 @@ public final class RecoveryRecorder {
 
     private static boolean isPlannedMove(GroupDecision decision) {
         return decision.phase() == ProtectionPhase.FailingBack
-                || decision.phase() == ProtectionPhase.Relocating;
+                || decision.phase() == ProtectionPhase.Relocating
+                || decision.phase() == ProtectionPhase.Restoring;
     }
 
     static List<ReplicationEffect.RaiseEpoch> raises(List<GroupDecision> decisions) {

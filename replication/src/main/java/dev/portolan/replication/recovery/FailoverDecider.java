@@ -84,6 +84,10 @@ final class FailoverDecider {
         if (remaining.isPositive()) {
             return waiting(state, problem + "; failing over in " + formatSeconds(remaining));
         }
+        Optional<String> turn = FailoverOrder.reasonToWait(context.view(), remaining.negated());
+        if (turn.isPresent()) {
+            return waiting(state, problem + "; " + turn.get());
+        }
         return selectSuccessor(state, lostAt)
                 .map(candidate ->
                         failOver(

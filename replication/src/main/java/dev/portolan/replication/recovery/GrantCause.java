@@ -12,6 +12,8 @@ public enum GrantCause {
     FAILOVER,
     FAILBACK,
     RELOCATE,
+    /** A Restore operation; see {@link RollbackGrant}. */
+    ROLLBACK,
     /** An aborted planned move: the same primary resumes in a new epoch. */
     RETURN,
     /**

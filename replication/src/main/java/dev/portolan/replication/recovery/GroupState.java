@@ -95,6 +95,7 @@ record GroupState(RecoveryContext context, GroupView group, Grant grant, WaitTim
     ProtectionPhase transitionPhase() {
         return switch (GrantCause.fromReason(grant.reason())) {
             case FIRST, RESTORE, RELEASE -> ProtectionPhase.Protecting;
+            case ROLLBACK -> ProtectionPhase.Restoring;
             case FAILOVER -> ProtectionPhase.FailingOver;
             case RELOCATE -> ProtectionPhase.Relocating;
             case FAILBACK, RETURN -> ProtectionPhase.FailingBack;

@@ -171,7 +171,7 @@ final class PlannedMoveDecider {
                 });
     }
 
-    private static boolean holdsFinalGeneration(GroupState state, ClusterName target) {
+    static boolean holdsFinalGeneration(GroupState state, ClusterName target) {
         return state.hasUsableGeneration(target)
                 && state.volumeGroupOn(target)
                         .map(replica -> replica.status().generation())
@@ -182,7 +182,7 @@ final class PlannedMoveDecider {
      * Grants the role to the same primary again. This needs a new epoch, because a member that
      * stepped down never writes in the old one again.
      */
-    private static GroupDecision abort(GroupState state, VolumeGroup volumeGroup, String detail) {
+    static GroupDecision abort(GroupState state, VolumeGroup volumeGroup, String detail) {
         Grant grant = state.grant();
         Generation floor =
                 GenerationLineage.contains(grant, volumeGroup.status())

@@ -15,6 +15,8 @@ public enum ProtectionPhase {
     FailingBack,
     /** The primary role is moving to another member at the request of a RecoveryOperation. */
     Relocating,
+    /** The volumes are being rolled back to an older generation. */
+    Restoring,
     /**
      * The primary's cluster is not ready and no failover has started. No other member may write.
      */

@@ -30,7 +30,7 @@ import java.util.Optional;
  *
  * <p>This class identifies the stage and delegates to {@link InitialGrantDecider}, {@link
  * PromotionDecider}, {@link SteadyStateDecider}, {@link PlannedMoveDecider}, {@link
- * FailoverDecider} or {@link EpochResync}.
+ * RollbackDecider}, {@link FailoverDecider}, {@link FallbackDecider} or {@link EpochResync}.
  */
 public final class RecoveryDecider {
     private final Duration maxClockDrift;
@@ -38,12 +38,14 @@ public final class RecoveryDecider {
     private final PromotionDecider promotion;
     private final SteadyStateDecider steadyState;
     private final PlannedMoveDecider plannedMove;
+    private final RollbackDecider rollback;
 
     public RecoveryDecider(ReplicationOptions options) {
         planner = new ReplicationPlanner(options);
         maxClockDrift = options.maxClockDrift();
         promotion = new PromotionDecider(options);
         plannedMove = new PlannedMoveDecider(options);
+        rollback = new RollbackDecider(options);
         steadyState = new SteadyStateDecider(plannedMove);
     }
 
@@ -141,7 +143,8 @@ public final class RecoveryDecider {
             GroupState state, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
         return isServing(state, volumeGroup)
                 ? steadyState.decide(state, volumeGroup, specs)
-                : plannedMove.decide(state, volumeGroup, specs);
+                : rollback.decide(state, volumeGroup, specs)
+                        .orElseGet(() -> plannedMove.decide(state, volumeGroup, specs));
     }
 
     private ReplicationPlanner.Selection selectReplicas(GroupState state) {

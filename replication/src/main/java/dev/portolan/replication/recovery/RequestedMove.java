@@ -34,6 +34,7 @@ public record RequestedMove(
         return operation
                 .status()
                 .target()
+                .filter(_ -> operation.spec().restore().isEmpty())
                 .filter(target -> view.isGrantedTo(target) || !isOvertaken(view, operation))
                 .map(target ->
                         new RequestedMove(

@@ -34,10 +34,17 @@ final class SteadyStateDecider {
                 volumeGroup.status().writable()
                         && volumeGroup.status().epochSeen().equals(grant.epoch());
         if (writable) {
-            Optional<GroupDecision> moveStart = plannedMove.tryBegin(state, specs);
+            Optional<GroupDecision> moveStart =
+                    plannedMove
+                            .tryBegin(state, specs)
+                            .or(() -> RollbackDecider.tryBegin(state, specs));
             if (moveStart.isPresent()) {
                 return moveStart.get();
             }
+        }
+        Optional<GroupDecision> fallback = FallbackDecider.decideIfGenerationLost(state);
+        if (fallback.isPresent()) {
+            return fallback.get().prependEffects(specs.updateSecondaries());
         }
         List<ReplicationEffect> effects = new ArrayList<>();
         specs.updatePrimaryIfChanged(grant.primary()).ifPresent(effects::add);

@@ -142,7 +142,8 @@ final class VolumeGroupSpecs {
                 new VolumeGroup.Workload(isScaledToZero(), context.application().spec().hooks()),
                 terms.filter(_ -> role == Role.Primary),
                 context.application().spec().discardDivergences(),
-                context.policy().moverSettings());
+                context.policy().moverSettings(),
+                RollbackDecider.specFor(context.view(), group, grant, member));
     }
 
     /**

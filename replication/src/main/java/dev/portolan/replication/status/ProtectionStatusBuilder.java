@@ -74,7 +74,10 @@ public final class ProtectionStatusBuilder {
         conditions =
                 fencedCondition(view, decisions, primary.or(before::primary).isPresent(), now)
                         .mergeInto(conditions);
-        return DivergenceStatus.update(before.withConditions(conditions), view, now)
+        return DivergenceStatus.update(
+                        GenerationStatus.update(before.withConditions(conditions), view, now),
+                        view,
+                        now)
                 .withPrimary(primary.or(before::primary), epoch)
                 .withPhase(worst.phase().name(), worst.reason())
                 .withReplicas(replicas)
@@ -175,7 +178,7 @@ public final class ProtectionStatusBuilder {
                     switch (phase) {
                         case Protected -> 0;
                         case Protecting -> 1;
-                        case FailingBack, Relocating -> 2;
+                        case FailingBack, Relocating, Restoring -> 2;
                         case FailingOver -> 3;
                         case Fenced -> 4;
                         case FencingUnverified -> 5;

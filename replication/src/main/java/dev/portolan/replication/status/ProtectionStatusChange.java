@@ -13,6 +13,7 @@ import dev.portolan.replication.recovery.ReplicationEffect;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -30,6 +31,7 @@ public record ProtectionStatusChange(Status before, Status after) {
 
     private static Status withoutVolatileFields(Status status) {
         return status.withPhase(status.phase(), "")
+                .withRestorePoints(Map.of())
                 .withReplicas(
                         status.replicas().stream()
                                 .map(replica ->

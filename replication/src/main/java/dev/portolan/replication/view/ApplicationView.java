@@ -12,6 +12,7 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.lease.VolumeLease;
@@ -33,6 +34,8 @@ import java.util.stream.Collectors;
  * @param members all member clusters, by name
  * @param attestedStopped the former primary that, as a person has attested, no longer writes
  * @param operations the application's unfinished RecoveryOperations, oldest first, without drills
+ * @param cohort while the primary is not ready: the applications of this namespace that fail over
+ *     from it automatically, or have done so
  */
 public record ApplicationView(
         ProtectedApplication application,
@@ -42,12 +45,14 @@ public record ApplicationView(
         Map<ClusterName, MemberCluster> members,
         List<GroupView> groups,
         Optional<ClusterName> attestedStopped,
-        List<RecoveryOperation> operations) {
+        List<RecoveryOperation> operations,
+        List<ProtectedApplication> cohort) {
     public ApplicationView {
         verdicts = List.copyOf(verdicts);
         members = Map.copyOf(members);
         groups = List.copyOf(groups);
         operations = List.copyOf(operations);
+        cohort = List.copyOf(cohort);
     }
 
     /** Creates the view of an application without RecoveryOperations. */
@@ -59,7 +64,16 @@ public record ApplicationView(
             Map<ClusterName, MemberCluster> members,
             List<GroupView> groups,
             Optional<ClusterName> attestedStopped) {
-        this(application, policy, placement, verdicts, members, groups, attestedStopped, List.of());
+        this(
+                application,
+                policy,
+                placement,
+                verdicts,
+                members,
+                groups,
+                attestedStopped,
+                List.of(),
+                List.of());
     }
 
     /**
@@ -165,6 +179,24 @@ public record ApplicationView(
         return groups.stream()
                 .flatMap(group -> group.grant().stream())
                 .anyMatch(grant -> grant.primary().equals(member));
+    }
+
+    /**
+     * Returns the generations that each group's primary reports, by the group's name and newest
+     * first.
+     */
+    public Map<String, List<RestorePoint>> restorePoints() {
+        return groups.stream()
+                .collect(
+                        Collectors.toMap(
+                                group -> group.name().group(),
+                                group ->
+                                        group.grant()
+                                                .map(grant ->
+                                                        group.volumeGroups().get(grant.primary()))
+                                                .map(primary ->
+                                                        primary.status().retained().points())
+                                                .orElse(List.of())));
     }
 
     public boolean isReady(ClusterName member) {

@@ -52,6 +52,11 @@ import java.util.function.Function;
 public final class ApplicationViewReader {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationViewReader.class);
 
+    /**
+     * The most applications that fail over in order. Each of them reads and sorts all the others.
+     */
+    private static final int MAX_COHORT = 64;
+
     private final ResourceStore store;
     private final VolumeGroupFetcher fetcher;
     private final EpochStore epochs;
@@ -106,10 +111,7 @@ public final class ApplicationViewReader {
         var view =
                 new ApplicationView(
                         application,
-                        get(ResourceKey.of(
-                                        ResourceType.REPLICATION_POLICIES,
-                                        application.spec().policyRef()))
-                                .flatMap(stored -> parse(stored, ReplicationPolicy::read)),
+                        policyOf(application),
                         get(Placement.key(ref)).flatMap(stored -> parse(stored, Placement::read)),
                         workload.map(document ->
                                         verdictCache.get(application.workloadKey(), document))
@@ -118,7 +120,8 @@ public final class ApplicationViewReader {
                         groups,
                         ApplicationView.running(operations)
                                 .flatMap(operation -> operation.spec().attestStopped()),
-                        operations);
+                        operations,
+                        cohort(application, clusters));
         return new Result(view, surplus);
     }
 
@@ -150,6 +153,57 @@ public final class ApplicationViewReader {
             }
         }
         return groups;
+    }
+
+    /**
+     * Returns {@link ApplicationView#cohort}. Other namespaces are left out, so that no tenant
+     * delays another.
+     */
+    private List<ProtectedApplication> cohort(
+            ProtectedApplication application, Map<ClusterName, MemberCluster> clusters) {
+        Optional<String> lost =
+                application
+                        .status()
+                        .primary()
+                        .filter(primary ->
+                                Optional.ofNullable(clusters.get(primary))
+                                        .filter(MemberCluster::isReady)
+                                        .isEmpty())
+                        .map(ClusterName::value);
+        if (lost.isEmpty()) {
+            return List.of();
+        }
+        List<StoredObject> found =
+                store
+                        .list(
+                                ResourceType.PROTECTED_APPLICATIONS,
+                                application.namespace(),
+                                ReadConsistency.LOCAL)
+                        .items()
+                        .stream()
+                        .filter(stored ->
+                                stored.content().text("status", "primary").equals(lost.get())
+                                        || stored.content()
+                                                .text("status", "lastRecovery", "from")
+                                                .equals(lost.get()))
+                        .limit(MAX_COHORT + 1)
+                        .toList();
+        return found.size() > MAX_COHORT
+                ? List.of()
+                : found.stream()
+                        .flatMap(stored ->
+                                parse(stored, ProtectedApplication::readWithinLimits).stream())
+                        .filter(other ->
+                                policyOf(other)
+                                        .filter(policy -> policy.spec().autoFailover().enabled())
+                                        .isPresent())
+                        .toList();
+    }
+
+    private Optional<ReplicationPolicy> policyOf(ProtectedApplication application) {
+        return get(ResourceKey.of(
+                        ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
+                .flatMap(stored -> parse(stored, ReplicationPolicy::read));
     }
 
     /** Returns the pending and running operations of one namespace or of all, oldest first. */

@@ -95,6 +95,28 @@ class VolumeRecoveryIT {
     }
 
     @Test
+    void anAutomaticFailoverWaitsOnlyForApplicationsOfItsOwnNamespace() throws Exception {
+        try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon");
+                WriterPod _ = new WriterPod(federation, "fra")) {
+            federation.protect("fra", "fra");
+            federation.addStuckApplication("shop", "accounts", "fra", 5);
+            federation.addStuckApplication("other", "greedy", "fra", 9);
+            await().atMost(TIMEOUT).until(() -> federation.status().phase().equals("Protected"));
+
+            federation.isolate("fra");
+
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation
+                                    .status()
+                                    .reason()
+                                    .endsWith("for [accounts] to fail over first"));
+            federation.removeApplication(SHOP, "accounts");
+            awaitPrimary(federation, "lon", 2);
+        }
+    }
+
+    @Test
     void failoverCompletesAcrossLeaderChanges() throws Exception {
         try (ReplicationTestbed federation = new ReplicationTestbed(root, "fra", "lon", "ams");
                 WriterPod fra = new WriterPod(federation, "fra")) {

@@ -29,6 +29,7 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     private final Map<String, Bytes> claimSizes = new ConcurrentHashMap<>();
     private volatile boolean reachable = true;
     private volatile boolean hanging;
+    private volatile Runnable beforeMount = () -> {};
     private Term highestTerm = new Term(0);
 
     public FakeVolumeMember(Path claimsRoot) {
@@ -46,6 +47,11 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
 
     boolean isHanging() {
         return hanging;
+    }
+
+    /** Runs an action whenever the agent looks up a claim's directory, on the agent's thread. */
+    public void beforeMount(Runnable action) {
+        beforeMount = action;
     }
 
     public boolean isReachable() {
@@ -134,6 +140,7 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
 
     @Override
     public Optional<Path> directory(Namespace namespace, String claim) {
+        beforeMount.run();
         return Optional.of(claimsRoot.resolve(claim)).filter(Files::isDirectory);
     }
 

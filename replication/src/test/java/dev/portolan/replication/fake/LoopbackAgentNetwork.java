@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An {@link AgentNetwork} in which every agent listens on its own loopback port. */
-final class LoopbackAgentNetwork implements AgentNetwork {
+public final class LoopbackAgentNetwork implements AgentNetwork {
     private static final int BACKLOG = 64;
 
     private final List<Socket> sockets = new ArrayList<>(); // guarded by this

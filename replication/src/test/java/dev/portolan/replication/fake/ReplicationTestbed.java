@@ -327,6 +327,22 @@ public final class ReplicationTestbed implements AutoCloseable {
                         .edit(object -> change.accept(object.withObject("/spec"))));
     }
 
+    /** Stores another application with this primary. It has no workload, so it never fails over. */
+    public void addStuckApplication(String namespace, String name, String primary, int priority) {
+        put(
+                new ResourceKey(
+                        ResourceType.PROTECTED_APPLICATIONS, new Namespace(namespace), name),
+                """
+                {"metadata": {"namespace": "%s", "name": "%s"}, "status": {"primary": "%s"},
+                 "spec": {"policyRef": "tight", "priority": %d, "workload": {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "none"}}}
+                """
+                        .formatted(namespace, name, primary, priority));
+    }
+
+    public void removeApplication(Namespace namespace, String name) {
+        store.remove(new ResourceKey(ResourceType.PROTECTED_APPLICATIONS, namespace, name));
+    }
+
     public List<String> conditionReasons() {
         return status().conditions().stream().map(Condition::reason).toList();
     }

@@ -57,9 +57,9 @@ spec:
                     after: {type: array, maxItems: 64, items: {type: string}, description: "The command that undoes `before`. It also runs if `before` failed, and after a restart of the agent."}
                     timeoutSeconds: {type: integer, format: int32, minimum: 1, maximum: 120, default: 30, description: The time for which the agent waits for each command.}
                 preferredMember: {$ref: dev.portolan.ClusterName, description: "The preferred primary cluster. The workload returns there automatically, unless a RecoveryOperation moved it away."}
-                priority: {type: integer, format: int32, description: The rank when `portolan dr` moves all applications of a member. Higher values move first. Defaults to 0.}
+                priority: {type: integer, format: int32, description: The rank when all applications of a member move. Automatic failovers compare it only within a namespace. Higher values move first. Defaults to 0.}
                 discardDivergences: {type: array, maxItems: 256, items: {type: integer, format: int64, minimum: 0}, description: The epochs whose unreplicated writes the members delete. `portolan dr discard` sets it.}
-                dependsOn: {type: array, maxItems: 32, items: {type: string}, description: The ProtectedApplications in this namespace that `portolan dr` moves before this one. Cycles are rejected.}
+                dependsOn: {type: array, maxItems: 32, items: {type: string}, description: The ProtectedApplications in this namespace that move before this one. Cycles are rejected.}
             status:
               type: object
               description: The observed state of replication.
@@ -67,10 +67,14 @@ spec:
                 primary: {$ref: dev.portolan.ClusterName, description: "The member cluster that has write access, if any."}
                 target: {$ref: dev.portolan.ClusterName, description: The member cluster that becomes primary as soon as the workload's pod runs there.}
                 epoch: {type: integer, format: int64, minimum: 0, description: "The fencing epoch, which increases with each change of primary."}
-                phase: {type: string, enum: ["", Protecting, Protected, FailingOver, FailingBack, Relocating, Fenced, FencingUnverified], description: The phase of protection or recovery.}
+                phase: {type: string, enum: ["", Protecting, Protected, FailingOver, FailingBack, Relocating, Restoring, Fenced, FencingUnverified], description: The phase of protection or recovery.}
                 reason: {type: string, description: The reason for the current phase.}
                 recovery: {$ref: dev.portolan.Recovery, description: The move of the primary that is in progress.}
                 lastRecovery: {$ref: dev.portolan.Recovery, description: The latest completed move and its data loss.}
+                restorePoints:
+                  type: object
+                  description: The generations that the primary retains, by volume group and newest first. At most 256 are listed.
+                  additionalProperties: {type: array, items: {$ref: dev.portolan.RestorePoint}}
                 lastDrill: {$ref: dev.portolan.DrillResult, description: The outcome of the latest drill.}
                 divergences:
                   type: array

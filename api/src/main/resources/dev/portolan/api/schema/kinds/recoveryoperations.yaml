@@ -34,10 +34,10 @@ spec:
               required: [application, type]
               properties:
                 application: {type: string, description: The ProtectedApplication in the same namespace.}
-                type: {type: string, enum: [Failover, Relocate, Failback, Drill], description: "Failover promotes a replica without the primary's help. Relocate is a planned move without loss. Failback relocates to the preferred member, or else to the previous primary. Drill starts an isolated copy on a replica, and moves nothing."}
+                type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore], description: "Failover promotes a replica without the primary's help. Relocate is a planned move without loss. Failback relocates to the preferred member, or else to the previous primary. Restore rolls the volumes back to an older generation. Drill starts an isolated copy on a replica, and moves nothing."}
                 target: {$ref: dev.portolan.ClusterName, description: "The new primary, or the member of a Drill. Except for a Failback, defaults to the ready member with the newest copy. Requires the verb place on that member."}
                 expectedEpoch: {type: integer, format: int64, minimum: 0, description: A precondition. The operation fails if the application has a different epoch.}
-                acceptDataLoss: {type: boolean, default: false, description: "Must be true for a Failover, which loses the writes made after the target's copy."}
+                acceptDataLoss: {type: boolean, default: false, description: "Must be true for a Failover, which loses the writes made after the target's copy, and for a Restore."}
                 drill:
                   type: object
                   description: The time limits of a Drill.
@@ -45,6 +45,13 @@ spec:
                     timeoutSeconds: {type: integer, format: int64, minimum: 1, maximum: 86400, default: 900, description: The time within which the copy must become ready.}
                     keepSeconds: {type: integer, format: int64, minimum: 0, maximum: 86400, default: 0, description: "The time for which the copy stays afterwards, whether it is ready or not."}
                 attestStopped: {$ref: dev.portolan.ClusterName, description: "For a Failover, a member on which you have verified that the application has stopped and cannot restart. Replaces the proof of fencing. Requires the verb attest on that member."}
+                restore:
+                  type: object
+                  description: For a Restore, the generations to roll back to. Set either asOf or generation.
+                  properties:
+                    asOf: {type: string, format: date-time, description: Chooses each group's newest restore point at or before this time.}
+                    generation: {type: integer, format: int64, minimum: 1, description: Chooses the restore point with this number. Only for an application with one volume group.}
+                    notBefore: {type: string, format: date-time, description: A precondition. The operation fails if a chosen point is older.}
             status:
               type: object
               description: The progress of the operation.
@@ -53,6 +60,7 @@ spec:
                 message: {type: string, description: A description of the latest step or of what the operation is waiting for.}
                 target: {$ref: dev.portolan.ClusterName, description: "The new primary, fixed when the operation starts."}
                 startEpochs: {type: object, additionalProperties: {type: integer, format: int64}, description: The epoch of each volume group when the operation started.}
+                restorePoints: {type: object, additionalProperties: {$ref: dev.portolan.RestorePoint}, description: The generation of each volume group that a Restore has chosen.}
                 startTime: {type: string, format: date-time, description: The time at which the operation started.}
                 completionTime: {type: string, format: date-time, description: The time at which the operation ended.}
                 recovery: {$ref: dev.portolan.Recovery, description: The completed move and its data loss.}

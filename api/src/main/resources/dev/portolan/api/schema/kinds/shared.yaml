@@ -326,12 +326,20 @@ dev.portolan.DrillResult:
     durationSeconds: {type: integer, format: int64, minimum: 0, description: "The time from the start of the drill until then, rounded up."}
     dataAgeSeconds: {type: integer, format: int64, minimum: 0, description: "The age of the oldest restored snapshot when its restore began, rounded up."}
     failure: {type: string, description: The reason why the copy did not become ready. Absent if the drill passed.}
+dev.portolan.RestorePoint:
+  type: object
+  description: A retained generation, to which a Restore can roll a volume group back.
+  required: [generation, time]
+  properties:
+    generation: {type: integer, format: int64, minimum: 0, description: The snapshot's number.}
+    time: {type: string, format: date-time, description: The time at which it was taken.}
+
 dev.portolan.Recovery:
   type: object
   description: One move of a protected application's primary, with the bounds of its data loss. A planned move has no loss fields.
   required: [type, from, to, startTime]
   properties:
-    type: {type: string, enum: [Failover, Relocate, Failback, Drill], description: The kind of move.}
+    type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore], description: The kind of move.}
     from: {type: string, description: The old primary.}
     to: {type: string, description: The new primary.}
     epoch: {type: integer, format: int64, minimum: 0, description: The fencing epoch of the new primary.}

@@ -71,6 +71,13 @@ spec:
                         timeoutSeconds: {type: integer, format: int32, minimum: 1, maximum: 120, default: 30, description: The time for which the agent waits for each command.}
                 intervalSeconds: {type: integer, format: int64, minimum: 0, description: The interval between snapshots.}
                 discardDivergences: {type: array, maxItems: 256, items: {type: integer, format: int64, minimum: 0}, description: The epochs whose unreplicated writes the agent deletes.}
+                rollback:
+                  type: object
+                  description: The member's part in a Restore that is running. Retention spares the generation.
+                  required: [stage, generation]
+                  properties:
+                    stage: {type: string, enum: [Prepare, Apply, Keep], description: "The primary verifies the generation, and then replaces its volumes with it. A secondary only keeps it."}
+                    generation: {type: integer, format: int64, minimum: 0, description: The snapshot's number.}
                 mover:
                   type: object
                   description: The settings for storing and sending generations, from the ReplicationPolicy.
@@ -161,6 +168,12 @@ spec:
                     epoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the member will never write again.}
                     generation: {type: integer, format: int64, minimum: 0, description: "The final snapshot, taken after the last write."}
                 witnessPort: {type: integer, format: int32, description: The port on which the agent votes on the primary's lease.}
+                retained:
+                  type: object
+                  description: The generations to which this member can roll back.
+                  properties:
+                    points: {type: array, maxItems: 256, items: {$ref: dev.portolan.RestorePoint}, description: "The generations, newest first."}
+                    prepared: {type: integer, format: int64, minimum: 0, description: "The generation of spec.rollback, once it is verified."}
                 lease:
                   type: object
                   description: A primary's report on its lease.

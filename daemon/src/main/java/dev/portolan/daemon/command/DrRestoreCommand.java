@@ -1,0 +1,126 @@
+package dev.portolan.daemon.command;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.daemon.recovery.RecoveryClient;
+import dev.portolan.daemon.recovery.RecoveryRun;
+import dev.portolan.daemon.recovery.RestorePlan;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RestorePoint;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** {@code portolan dr restore}: rolls an application back to an older generation. */
+@Command(
+        name = "restore",
+        description =
+                "Rolls an application's volumes back to an older snapshot. The application"
+                    + " restarts, and loses the later writes.")
+final class DrRestoreCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private ControlAccessOptions server;
+    @Mixin private ApplicationSelection selection;
+    @Mixin private OutputOptions output;
+
+    @ArgGroup(multiplicity = "1")
+    private PointOptions point = new PointOptions();
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Proceeds without asking.")
+    private boolean yes;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description =
+                    "The time to wait (default: ${DEFAULT-VALUE}). The operation continues after a"
+                        + " timeout.")
+    private int timeoutSeconds = 1800;
+
+    /** The options of which exactly one is given. */
+    static final class PointOptions {
+        @Option(names = "--list", description = "Shows the restore points, and changes nothing.")
+        private boolean list;
+
+        @Option(
+                names = "--as-of",
+                paramLabel = "TIME",
+                description =
+                        "Chooses each volume group's newest snapshot at or before this time, such"
+                            + " as 2026-03-01T03:00:00Z.")
+        private @Nullable OffsetDateTime asOf;
+
+        @Option(
+                names = "--generation",
+                paramLabel = "NUMBER",
+                description =
+                        "Chooses the snapshot with this number. Only for an application with one"
+                            + " volume group.")
+        private @Nullable Long generation;
+    }
+
+    /** The JSON output of a restore. */
+    record Result(Map<String, RestorePoint> points, RecoveryRun.Outcome outcome) {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        UserKubeconfig config = server.kubeconfig();
+        PrintWriter out = spec.commandLine().getOut();
+        try (ControlClient control = new ControlClient(config)) {
+            var client = new RecoveryClient(control);
+            List<ProtectedApplication> selected = selection.require(client, config);
+            if (selected.size() > 1) {
+                throw new ClientException("a restore applies to one application; name it");
+            }
+            if (point.list) {
+                Map<String, List<RestorePoint>> points =
+                        selected.getFirst().status().restorePoints();
+                DrCommand.print(
+                        out, output.render(points, RestorePlan.table(points, Instant.now())));
+                return 0;
+            }
+            RestorePlan plan =
+                    RestorePlan.of(
+                            selected.getFirst(),
+                            new RestorePoint.Choice(
+                                    Optional.ofNullable(point.asOf).map(OffsetDateTime::toInstant),
+                                    Optional.ofNullable(point.generation)
+                                            .map(number -> new Generation(Math.max(0, number))),
+                                    Optional.empty()));
+            PrintWriter progress = output.isJson() ? spec.commandLine().getErr() : out;
+            DrCommand.print(progress, plan.report(Instant.now()));
+            if (!yes) {
+                DrCommand.confirm(progress);
+            }
+            RecoveryRun.Outcome outcome =
+                    new RecoveryRun(client, progress, Duration.ofSeconds(timeoutSeconds))
+                            .execute(plan);
+            DrCommand.print(
+                    out,
+                    output.render(
+                            new Result(plan.points(), outcome),
+                            outcome.succeeded() ? "restored" : "the restore did not complete"));
+            return outcome.succeeded() ? 0 : 1;
+        }
+    }
+}

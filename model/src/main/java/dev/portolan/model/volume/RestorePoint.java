@@ -1,0 +1,114 @@
+package dev.portolan.model.volume;
+
+import dev.portolan.model.resource.Json;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A retained generation, to which a Restore can roll a volume group back.
+ *
+ * @param time the time at which the snapshot was taken, on the clock of the primary at that time
+ */
+public record RestorePoint(Generation generation, Instant time) {
+    /** The most points that one status lists. */
+    public static final int MAX_LISTED = 256;
+
+    /**
+     * A member's report on its retained generations.
+     *
+     * @param points the generations, newest first, as {@link #thin} selects them
+     * @param prepared the generation of {@link Rollback.Stage#Prepare}, once it is pinned and
+     *     verified
+     */
+    public record Report(List<RestorePoint> points, Generation prepared) {
+        public static final Report NONE = new Report(List.of(), Generation.NONE);
+
+        public Report {
+            points = Json.listOrEmpty(points);
+            prepared = prepared == null ? Generation.NONE : prepared;
+        }
+
+        public boolean holds(Generation generation) {
+            return points.stream().map(RestorePoint::generation).anyMatch(generation::equals);
+        }
+    }
+
+    /**
+     * The choice of a restore point in each volume group, by time or by number.
+     *
+     * @param asOf chooses the newest point at or before this time
+     * @param generation chooses the point with this number
+     * @param notBefore the time of the oldest acceptable point. It keeps a restore from losing more
+     *     than its plan showed, if retention has deleted the planned point.
+     */
+    public record Choice(
+            Optional<Instant> asOf, Optional<Generation> generation, Optional<Instant> notBefore) {
+        public Choice {
+            asOf = asOf == null ? Optional.empty() : asOf;
+            generation = generation == null ? Optional.empty() : generation;
+            notBefore = notBefore == null ? Optional.empty() : notBefore;
+            if (asOf.isPresent() == generation.isPresent()) {
+                throw new IllegalArgumentException("a restore needs either asOf or generation");
+            }
+        }
+
+        /**
+         * Returns the chosen point of each group.
+         *
+         * @param points the points of each group, newest first
+         * @throws IllegalArgumentException naming a group that has no such point
+         */
+        public Map<String, RestorePoint> resolve(Map<String, List<RestorePoint>> points) {
+            if (generation.isPresent() && points.size() > 1) {
+                throw new IllegalArgumentException(
+                        "each of the application's volume groups numbers its own generations;"
+                            + " choose a time instead");
+            }
+            Map<String, RestorePoint> chosen = new TreeMap<>();
+            points.forEach((group, retained) ->
+                    chosen.put(
+                            group,
+                            retained.stream()
+                                    .filter(this::accepts)
+                                    .findFirst()
+                                    .orElseThrow(() ->
+                                            new IllegalArgumentException(
+                                                    "group "
+                                                            + group
+                                                            + " retains no "
+                                                            + describe()
+                                                            + "; `portolan dr restore --list` shows"
+                                                            + " the restore points"))));
+            return chosen;
+        }
+
+        private boolean accepts(RestorePoint point) {
+            return asOf.filter(point.time()::isAfter).isEmpty()
+                    && notBefore.filter(point.time()::isBefore).isEmpty()
+                    && generation.orElse(point.generation()).equals(point.generation());
+        }
+
+        private String describe() {
+            return asOf.map(time -> "generation at or before " + time)
+                            .orElseGet(() -> "generation " + generation.orElseThrow())
+                    + notBefore.map(time -> " that is not older than " + time).orElse("");
+        }
+    }
+
+    /**
+     * Returns at most {@code limit} of the points, which are newest first. If there are more, half
+     * of the limit goes to the newest, and a quarter each to the last of an hour and of a day.
+     */
+    public static List<RestorePoint> thin(List<RestorePoint> points, int limit) {
+        return points.size() <= limit
+                ? points
+                : new Retention(limit / 2, limit / 4, limit / 4)
+                        .select(points.stream().map(RestorePoint::time).toList()).stream()
+                                .mapToObj(points::get)
+                                .toList();
+    }
+}

@@ -1,0 +1,66 @@
+package dev.portolan.model.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+class RestorePointTest {
+    private final Map<String, List<RestorePoint>> groups =
+            Map.of(
+                    "data",
+                    List.of(point(3, 30), point(2, 20), point(1, 10)),
+                    "logs",
+                    List.of(point(8, 25), point(7, 15)));
+
+    @Test
+    void choosesEachGroupsNewestPointAtOrBeforeTheTime() {
+        assertThat(asOf(20, 15).resolve(groups))
+                .isEqualTo(Map.of("data", point(2, 20), "logs", point(7, 15)));
+    }
+
+    @Test
+    void refusesAPointThatIsOlderThanThePlannedOne() {
+        assertThatThrownBy(() -> asOf(20, 16).resolve(groups))
+                .hasMessageContaining("group logs retains no generation");
+    }
+
+    @Test
+    void refusesANumberForSeveralGroups() {
+        var choice =
+                new RestorePoint.Choice(
+                        Optional.empty(), Optional.of(new Generation(2)), Optional.empty());
+
+        assertThatThrownBy(() -> choice.resolve(groups)).hasMessageContaining("choose a time");
+    }
+
+    @Test
+    void thinningKeepsTheNewestPointsAndReachesBackDays() {
+        List<RestorePoint> points =
+                IntStream.range(0, 3000).mapToObj(i -> point(3000 - i, (3000 - i) * 600L)).toList();
+
+        List<RestorePoint> listed = RestorePoint.thin(points, 16);
+
+        assertThat(listed).hasSizeLessThanOrEqualTo(16).containsAll(points.subList(0, 8));
+        assertThat(listed.getLast().time())
+                .isBefore(points.getFirst().time().minus(Duration.ofDays(2)));
+    }
+
+    private static RestorePoint.Choice asOf(long second, long notBefore) {
+        return new RestorePoint.Choice(
+                Optional.of(Instant.ofEpochSecond(second)),
+                Optional.empty(),
+                Optional.of(Instant.ofEpochSecond(notBefore)));
+    }
+
+    private static RestorePoint point(long generation, long second) {
+        return new RestorePoint(new Generation(generation), Instant.ofEpochSecond(second));
+    }
+}

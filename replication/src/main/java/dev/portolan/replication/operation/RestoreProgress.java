@@ -1,0 +1,163 @@
+package dev.portolan.replication.operation;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.RecoveryContext;
+import dev.portolan.replication.recovery.RollbackDecider;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Starts and follows a RecoveryOperation of type Restore. {@link RollbackDecider} decides its
+ * steps. Pure.
+ */
+final class RestoreProgress {
+    private RestoreProgress() {}
+
+    /** Chooses the restore points, and returns the operation's first status. */
+    static RecoveryOperation.Status start(
+            RecoveryContext context, RecoveryOperation.Spec spec, List<GroupDecision> decisions) {
+        ApplicationView view = context.view();
+        Instant now = context.now().wall();
+        RecoveryOperation.Status pending = RecoveryOperation.Status.PENDING;
+        if (!spec.acceptDataLoss()) {
+            return pending.failed(
+                    "DataLossNotAccepted",
+                    "a restore loses the writes since the restore point; set acceptDataLoss",
+                    now);
+        }
+        Optional<ClusterName> primary =
+                RecoveryRecorder.settledPrimary(decisions).filter(view::isReady);
+        if (primary.isEmpty()) {
+            return pending.failed(
+                    "Busy",
+                    "a restore needs a writable primary: " + view.application().status().reason(),
+                    now);
+        }
+        if (spec.target().isPresent() && !spec.target().equals(primary)) {
+            return pending.failed(
+                    "InvalidTarget",
+                    "a restore stays on the primary " + primary.get() + "; remove spec.target",
+                    now);
+        }
+        try {
+            return RecoveryOperation.Status.restoring(
+                    primary.get(),
+                    view.grantedEpochs(),
+                    spec.restore().orElseThrow().resolve(view.restorePoints()),
+                    now);
+        } catch (IllegalArgumentException e) {
+            return pending.failed("NoRestorePoint", String.valueOf(e.getMessage()), now);
+        }
+    }
+
+    static RecoveryOperation.Status follow(
+            RecoveryContext context,
+            RecoveryOperation.Status status,
+            ProtectedApplication.Status application,
+            List<GroupDecision> decisions) {
+        ApplicationView view = context.view();
+        Instant now = context.now().wall();
+        if (RollbackDecider.isOvertaken(view, status)) {
+            return status.failed(
+                    "Aborted",
+                    "the restore was interrupted, and may be undone; check the data before you run"
+                        + " it again: "
+                            + OperationDecider.grantReasons(decisions),
+                    now);
+        }
+        List<GroupView> pending =
+                view.groups().stream()
+                        .filter(group ->
+                                RollbackDecider.pendingPoint(view, group.grant().orElseThrow())
+                                        .isPresent())
+                        .toList();
+        if (!pending.isEmpty()) {
+            return followPreparation(view, status, application, pending, now);
+        }
+        Optional<Recovery> recovery =
+                application
+                        .lastRecovery()
+                        .filter(_ -> RecoveryRecorder.settledPrimary(decisions).isPresent());
+        if (recovery.isEmpty()) {
+            return status.running("Restoring", application.reason(), now);
+        }
+        if (view.groups().stream().allMatch(RestoreProgress::isReplicated)) {
+            return status.succeeded(recovery.get().describe(), recovery, now);
+        }
+        Instant writable =
+                recovery.get().startTime().plusSeconds(recovery.get().durationSeconds().orElse(0L));
+        return now.isBefore(writable.plus(context.policy().rpoDuration()))
+                ? status.running(
+                        "Replicating",
+                        "the application is starting; waiting until a replica holds the restored"
+                            + " volumes",
+                        now)
+                : status.succeeded(
+                        recovery.get().describe()
+                                + "; no replica holds the restored volumes yet, so a failover would"
+                                + " undo the restore",
+                        recovery,
+                        now);
+    }
+
+    private static RecoveryOperation.Status followPreparation(
+            ApplicationView view,
+            RecoveryOperation.Status status,
+            ProtectedApplication.Status application,
+            List<GroupView> pending,
+            Instant now) {
+        ClusterName primary = status.target().orElseThrow();
+        if (!view.isReady(primary)) {
+            return status.failed(
+                    "PrimaryNotReady", OperationAdmission.primaryNotReady(primary), now);
+        }
+        String problem = "";
+        for (GroupView group : pending) {
+            VolumeGroup volumeGroup = group.volumeGroups().get(primary);
+            Generation chosen =
+                    RollbackDecider.pendingPoint(view, group.grant().orElseThrow())
+                            .orElseThrow()
+                            .generation();
+            if (volumeGroup != null && !volumeGroup.status().retained().holds(chosen)) {
+                return status.failed(
+                        "RestorePointLost",
+                        "generation %s of group %s is damaged, or retention has deleted it; choose another restore point"
+                                .formatted(chosen, group.name().group()),
+                        now);
+            }
+            if (volumeGroup != null && !volumeGroup.status().message().isEmpty()) {
+                problem = "; " + volumeGroup.status().message();
+            }
+        }
+        return application.recovery().isPresent()
+                ? status.running("Stopping", application.reason() + problem, now)
+                : status.running(
+                        "Verifying",
+                        primary
+                                + " is checking the restore point; the application keeps running"
+                                + problem,
+                        now);
+    }
+
+    private static boolean isReplicated(GroupView group) {
+        Grant grant = group.grant().orElseThrow();
+        return group.volumeGroups().entrySet().stream()
+                .anyMatch(copy ->
+                        !copy.getKey().equals(grant.primary())
+                                && copy.getValue()
+                                        .status()
+                                        .generationEpoch()
+                                        .equals(grant.epoch()));
+    }
+}

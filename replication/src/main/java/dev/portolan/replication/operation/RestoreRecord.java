@@ -1,0 +1,93 @@
+package dev.portolan.replication.operation;
+
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.replication.recovery.GroupDecision;
+import dev.portolan.replication.recovery.RecoveryContext;
+import dev.portolan.replication.recovery.RollbackGrant;
+import dev.portolan.replication.view.ApplicationView;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rules by which {@link RecoveryRecorder} records a Restore, and a failover that interrupts
+ * one. Pure.
+ */
+final class RestoreRecord {
+    private RestoreRecord() {}
+
+    /** Returns the record of the running Restore, if there is one. */
+    static Optional<Recovery> started(RecoveryContext context) {
+        return context.view()
+                .runningOperation()
+                .filter(operation -> operation.spec().restore().isPresent())
+                .flatMap(operation -> operation.status().target())
+                .map(primary ->
+                        Recovery.started(
+                                RecoveryOperation.Type.Restore,
+                                primary,
+                                primary,
+                                context.now().wall()));
+    }
+
+    /**
+     * Returns the completed Restore, if the groups have become writable under rollback grants. The
+     * grants decide, because the record may describe one that was never committed.
+     */
+    static Optional<Recovery> completed(
+            Recovery record, List<GroupDecision> decisions, Instant now) {
+        return decisions.stream()
+                .flatMap(decision -> decision.grant().stream())
+                .filter(grant -> RollbackGrant.pointOf(grant.reason()).isPresent())
+                .min(Comparator.comparing(grant -> point(grant).time()))
+                .map(grant ->
+                        Recovery.started(
+                                        RecoveryOperation.Type.Restore,
+                                        grant.primary(),
+                                        grant.primary(),
+                                        record.startTime())
+                                .granted(grant.primary(), grant.epoch(), point(grant).generation())
+                                .rolledBack(point(grant).time())
+                                .fencedAt(record.lostUntil().orElse(now))
+                                .completedAt(now));
+    }
+
+    /**
+     * Returns the record to which a failover adds its loss. A replica whose generation predates the
+     * rollback undoes it, so the Restore's loss no longer applies. Several groups may differ in
+     * that, and keep the larger bound.
+     *
+     * @param replicaEpoch the epoch in which the new primary's generation was taken
+     */
+    static Recovery interrupted(
+            ApplicationView view, Recovery record, Grant grant, Epoch replicaEpoch) {
+        Optional<RestorePoint> unreported =
+                RollbackGrant.pointOf(grant.reason())
+                        .filter(_ ->
+                                view.application().status().epoch().compareTo(grant.epoch()) < 0);
+        if (view.groups().size() > 1
+                || (record.type() != RecoveryOperation.Type.Restore && unreported.isEmpty())) {
+            return record;
+        }
+        Recovery fresh =
+                Recovery.started(
+                        RecoveryOperation.Type.Failover,
+                        record.from(),
+                        record.to(),
+                        record.startTime());
+        return unreported
+                .filter(_ -> replicaEpoch.equals(grant.epoch()))
+                .map(point -> fresh.failedOver(point.time()))
+                .orElse(fresh);
+    }
+
+    private static RestorePoint point(Grant grant) {
+        return RollbackGrant.pointOf(grant.reason()).orElseThrow();
+    }
+}

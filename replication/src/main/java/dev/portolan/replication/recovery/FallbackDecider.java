@@ -1,0 +1,207 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Grants another epoch if a new primary cannot start, because its generation has turned out
+ * damaged. The agent has quarantined that generation, and has written nothing in the epoch. The
+ * next grant starts from the newest generation that is left on any ready member. Pure.
+ */
+public final class FallbackDecider {
+    /** The time that the member with the best generation gets to confirm the epoch. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(30);
+
+    private FallbackDecider() {}
+
+    /**
+     * Returns a description of the loss if the group's new primary lacks the generation that it
+     * must start from.
+     */
+    public static Optional<String> damage(GroupView group) {
+        return group.grant()
+                .flatMap(grant -> {
+                    Optional<Generation> rollback =
+                            RollbackGrant.pointOf(grant.reason()).map(RestorePoint::generation);
+                    return Optional.ofNullable(group.volumeGroups().get(grant.primary()))
+                            .filter(primary -> primary.spec().role() == VolumeGroup.Role.Primary)
+                            .map(VolumeGroup::status)
+                            .filter(status ->
+                                    status.epochSeen().equals(grant.epoch())
+                                            && !status.writable()
+                                            && !status.host().writer().equals(grant.epoch()))
+                            .filter(status ->
+                                    rollback.map(point -> !status.retained().holds(point))
+                                            // The writer of the previous epoch goes on from its
+                                            // volumes.
+                                            .orElseGet(() ->
+                                                    !status.host()
+                                                                    .writer()
+                                                                    .next()
+                                                                    .equals(grant.epoch())
+                                                            && status.generation()
+                                                                            .compareTo(
+                                                                                    grant.floor())
+                                                                    < 0))
+                            .map(_ ->
+                                    "generation "
+                                            + rollback.orElse(grant.floor())
+                                            + " of group "
+                                            + group.name().group()
+                                            + " is damaged or missing on "
+                                            + grant.primary());
+                });
+    }
+
+    static Optional<GroupDecision> decideIfGenerationLost(GroupState state) {
+        return damage(state.group()).map(damage -> decide(state, damage));
+    }
+
+    private static GroupDecision decide(GroupState state, String damage) {
+        Grant grant = state.grant();
+        Optional<Map.Entry<ClusterName, VolumeGroup>> best = bestCopy(state);
+        if (best.isEmpty()) {
+            return waiting(
+                    state,
+                    damage
+                            + (state.context().view().groups().size() == 1
+                                    ? ", and no ready member holds another; bring back a member"
+                                          + " that has a copy"
+                                    : ", which holds no other; move the application with `portolan"
+                                          + " dr failover --to MEMBER`"));
+        }
+        ClusterName member = best.get().getKey();
+        VolumeGroupStatus copy = best.get().getValue().status();
+        if (!copy.epochSeen().equals(grant.epoch())) {
+            return waiting(
+                    state,
+                    damage + "; waiting for " + member + " to confirm epoch " + grant.epoch());
+        }
+        if (!copy.verified()) {
+            return waiting(state, damage + "; checking generation " + copy.generation());
+        }
+        String choice = member + " resumes from generation " + copy.generation();
+        boolean isFinalSnapshot =
+                GrantCause.fromReason(grant.reason()) != GrantCause.FAILOVER
+                        && copy.stepDown()
+                                .filter(stepDown ->
+                                        stepDown.generation().equals(copy.generation())
+                                                && stepDown.generation().equals(grant.floor()))
+                                .isPresent();
+        if (isFinalSnapshot) {
+            return regrant(
+                    state,
+                    member,
+                    copy,
+                    GrantCause.RETURN.formatReason(damage + "; " + choice + ", its final snapshot"),
+                    ProtectionPhase.FailingBack);
+        }
+        if (exceedsMaxLag(state, best.get().getValue())) {
+            return waiting(
+                    state,
+                    "%s, and the snapshot of %s on %s exceeds autoFailover.maxLag; to accept that loss, run: portolan dr failover %s -n %s --to %s"
+                            .formatted(
+                                    damage,
+                                    copy.cutTime().orElseThrow(),
+                                    member,
+                                    grant.group().application(),
+                                    grant.group().namespace(),
+                                    member));
+        }
+        return regrant(
+                state,
+                member,
+                copy,
+                GrantCause.FAILOVER.formatReason(
+                        damage
+                                + "; "
+                                + choice
+                                + "; writes acknowledged after "
+                                + copy.cutTime().orElseThrow()
+                                + " are lost"),
+                ProtectionPhase.FailingOver);
+    }
+
+    /**
+     * Returns the member with the latest snapshot. Its epoch does not matter: any generation is a
+     * state that the volumes once had, and the loss is reported from its time.
+     */
+    private static Optional<Map.Entry<ClusterName, VolumeGroup>> bestCopy(GroupState state) {
+        ApplicationView view = state.context().view();
+        Grant grant = state.grant();
+        Duration now = state.context().now().uptime();
+        boolean patient =
+                now.minus(state.timers().grantedSince().orElse(now)).compareTo(CONFIRMATION_TIMEOUT)
+                        < 0;
+        return state.group().volumeGroups().entrySet().stream()
+                .filter(copy -> view.isReady(copy.getKey()))
+                // The other groups stay where they are, and an application cannot span members.
+                .filter(copy -> view.groups().size() == 1 || copy.getKey().equals(grant.primary()))
+                .filter(copy -> {
+                    VolumeGroupStatus status = copy.getValue().status();
+                    return (status.verified() || copy.getKey().equals(grant.primary()))
+                            && status.cutTime().isPresent()
+                            && (patient || status.epochSeen().equals(grant.epoch()))
+                            // Its agent is about to delete a generation above the floor.
+                            && status.generation().compareTo(grant.floor()) <= 0;
+                })
+                .max(
+                        Comparator.comparing((Map.Entry<ClusterName, VolumeGroup> copy) ->
+                                        copy.getValue().status().cutTime().orElseThrow())
+                                .thenComparing(copy -> copy.getKey().equals(grant.primary()))
+                                .thenComparing(Map.Entry::getKey));
+    }
+
+    /**
+     * The limit applies as in the choice of a replica: only if no person has asked for the
+     * failover.
+     */
+    private static boolean exceedsMaxLag(GroupState state, VolumeGroup copy) {
+        RecoveryContext context = state.context();
+        Instant outage =
+                context.application()
+                        .status()
+                        .recovery()
+                        .map(Recovery::startTime)
+                        .orElse(context.now().wall());
+        return context.view().runningOperation().filter(RecoveryOperation::isFailover).isEmpty()
+                && context.policy()
+                        .autoFailover()
+                        .maxLagDuration()
+                        .filter(limit -> GroupState.lagAt(copy, outage).compareTo(limit) > 0)
+                        .isPresent();
+    }
+
+    private static GroupDecision regrant(
+            GroupState state,
+            ClusterName member,
+            VolumeGroupStatus copy,
+            String reason,
+            ProtectionPhase phase) {
+        return state.raiseEpoch(
+                member,
+                copy.generation(),
+                reason,
+                phase,
+                new ReplicationEffect.RecordEvent(Severity.Warning, "GenerationDamaged", reason));
+    }
+
+    private static GroupDecision waiting(GroupState state, String reason) {
+        return state.fenced(state.transitionPhase(), reason);
+    }
+}

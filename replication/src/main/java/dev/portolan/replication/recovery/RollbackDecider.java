@@ -1,0 +1,190 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.Rollback;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.ReplicationOptions;
+import dev.portolan.replication.view.ApplicationView;
+import dev.portolan.replication.view.ApplicationView.GroupView;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides the steps of a Restore, which is a planned move of the primary to itself. The primary
+ * verifies the chosen generations, stops the application, and takes a final snapshot. It then gets
+ * a {@link RollbackGrant}. Pure.
+ */
+public final class RollbackDecider {
+    /** The time after the request to stop for which a replica may delay the rollback. */
+    private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Duration stepDownTimeout;
+
+    RollbackDecider(ReplicationOptions options) {
+        stepDownTimeout = options.stepDownTimeout();
+    }
+
+    /** Returns true if a group has had a grant other than the Restore's own since it started. */
+    public static boolean isOvertaken(ApplicationView view, RecoveryOperation.Status restore) {
+        return !view.groups().stream()
+                .allMatch(group ->
+                        group.grant()
+                                .filter(grant -> {
+                                    Epoch start = restore.startEpochs().get(group.name().group());
+                                    return start != null
+                                            && (grant.epoch().equals(start)
+                                                    || (grant.epoch().equals(start.next())
+                                                            && RollbackGrant.pointOf(grant.reason())
+                                                                    .isPresent()));
+                                })
+                                .isPresent());
+    }
+
+    /**
+     * Returns the point that the running Restore has chosen for a group, until it has its grant.
+     */
+    public static Optional<RestorePoint> pendingPoint(ApplicationView view, Grant grant) {
+        String group = grant.group().group();
+        return view.runningOperation()
+                .map(RecoveryOperation::status)
+                .filter(status ->
+                        grant.epoch().equals(status.startEpochs().get(group))
+                                && !isOvertaken(view, status))
+                .map(status -> status.restorePoints().get(group));
+    }
+
+    /** Returns the rollback field of a member's spec. */
+    static Optional<Rollback> specFor(
+            ApplicationView view, GroupView group, Grant grant, ClusterName member) {
+        VolumeGroup volumeGroup = group.volumeGroups().get(member);
+        VolumeGroupStatus status =
+                volumeGroup == null ? VolumeGroupStatus.EMPTY : volumeGroup.status();
+        Optional<RestorePoint> granted = RollbackGrant.pointOf(grant.reason());
+        if (!member.equals(grant.primary())) {
+            // A failover that is decided now must find its generation, whatever arrives later.
+            return granted.filter(_ -> !status.generationEpoch().equals(grant.epoch()))
+                    .map(_ -> new Rollback(Rollback.Stage.Keep, grant.floor()));
+        }
+        return pendingPoint(view, grant)
+                .map(point -> new Rollback(Rollback.Stage.Prepare, point.generation()))
+                .or(() ->
+                        granted.filter(_ -> !status.host().writer().equals(grant.epoch()))
+                                .map(point ->
+                                        new Rollback(Rollback.Stage.Apply, point.generation())));
+    }
+
+    /** Asks the primary to step down, once it has prepared the chosen generation of every group. */
+    static Optional<GroupDecision> tryBegin(GroupState state, VolumeGroupSpecs specs) {
+        return pendingPoint(state)
+                .filter(_ -> pendingGroups(state).allMatch(RollbackDecider::isPrepared))
+                .map(point -> {
+                    String steps =
+                            state.grant().primary()
+                                    + " stops the application, and rolls back to generation "
+                                    + point.generation()
+                                    + " of "
+                                    + point.time();
+                    return state.writable(ProtectionPhase.Restoring, steps)
+                            .prependEffects(
+                                    List.of(
+                                            specs.stepDown(),
+                                            new ReplicationEffect.RecordEvent(
+                                                    Severity.Normal, "RestoreStarted", steps)));
+                });
+    }
+
+    /**
+     * Continues a Restore after the request to step down. Returns empty if none is running, or the
+     * primary is lost.
+     */
+    Optional<GroupDecision> decide(
+            GroupState observed, VolumeGroup volumeGroup, VolumeGroupSpecs specs) {
+        Optional<RestorePoint> point = pendingPoint(observed);
+        if (point.isEmpty() || observed.timers().primaryLostSince().isPresent()) {
+            return Optional.empty();
+        }
+        Duration now = observed.context().now().uptime();
+        GroupState state = observed.withTimers(observed.timers().markSteppingDown(now));
+        Duration waited = now.minus(state.timers().stepDownSince().orElseThrow());
+        boolean overdue = waited.compareTo(stepDownTimeout) >= 0;
+        boolean stopped =
+                pendingGroups(state)
+                        .allMatch(
+                                group -> group.finalGeneration().isPresent() && isPrepared(group));
+        if (stopped
+                && (overdue
+                        || waited.compareTo(REPLICA_TIMEOUT) >= 0
+                        || pendingGroups(state)
+                                .allMatch(RollbackDecider::hasSentFinalGeneration))) {
+            String reason = RollbackGrant.reason(point.get());
+            return Optional.of(
+                    state.raiseEpoch(
+                            state.grant().primary(),
+                            state.finalGeneration().orElseThrow(),
+                            reason,
+                            ProtectionPhase.Restoring,
+                            new ReplicationEffect.RecordEvent(
+                                    Severity.Warning, "RestoreCommitted", reason)));
+        }
+        if (overdue) {
+            return Optional.of(
+                    PlannedMoveDecider.abort(
+                            state,
+                            volumeGroup,
+                            "the application did not stop within "
+                                    + stepDownTimeout.toSeconds()
+                                    + " s"));
+        }
+        List<ReplicationEffect> effects = new ArrayList<>(specs.updateSecondaries());
+        specs.stepDownIfChanged().ifPresent(effects::add);
+        return Optional.of(
+                state.fenced(
+                                ProtectionPhase.Restoring,
+                                state.grant().primary()
+                                        + (stopped
+                                                ? " is sending its final generation"
+                                                : " is stopping the application"))
+                        .prependEffects(effects));
+    }
+
+    private static Optional<RestorePoint> pendingPoint(GroupState state) {
+        return pendingPoint(state.context().view(), state.grant());
+    }
+
+    private static Stream<GroupState> pendingGroups(GroupState state) {
+        return state.context().view().groups().stream()
+                .flatMap(group ->
+                        group.grant().stream()
+                                .map(grant ->
+                                        new GroupState(
+                                                state.context(), group, grant, state.timers())))
+                .filter(group -> pendingPoint(group).isPresent());
+    }
+
+    private static boolean isPrepared(GroupState state) {
+        return state.primaryVolumeGroup()
+                .map(primary -> primary.status().retained().prepared())
+                .equals(pendingPoint(state).map(RestorePoint::generation));
+    }
+
+    /**
+     * Returns true if a failover during the rollback would lose nothing, or there is no replica.
+     */
+    private static boolean hasSentFinalGeneration(GroupState state) {
+        List<VolumeGroup.Target> targets = state.primaryVolumeGroup().orElseThrow().spec().sendTo();
+        return targets.isEmpty()
+                || targets.stream()
+                        .anyMatch(target ->
+                                PlannedMoveDecider.holdsFinalGeneration(state, target.member()));
+    }
+}

@@ -1,0 +1,39 @@
+package dev.portolan.replication.recovery;
+
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.RestorePoint;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Stores a restore point in the reason of a grant, so that a committed rollback completes even if
+ * its RecoveryOperation is deleted. The grant's floor is the final snapshot before the rollback, so
+ * the numbering of generations goes on, and the replicas stay usable.
+ */
+public final class RollbackGrant {
+    private static final Pattern REASON =
+            Pattern.compile("(?:restore: )?rollback: to generation (\\d+) of (\\S+)");
+
+    private RollbackGrant() {}
+
+    static String reason(RestorePoint point) {
+        return GrantCause.ROLLBACK.formatReason(
+                "to generation " + point.generation() + " of " + point.time());
+    }
+
+    /**
+     * Returns the point to which a grant with this reason rolls back, or empty for any other grant.
+     */
+    public static Optional<RestorePoint> pointOf(String reason) {
+        Matcher matcher = REASON.matcher(reason);
+        return matcher.matches()
+                ? Optional.of(
+                        new RestorePoint(
+                                new Generation(Long.parseLong(matcher.group(1))),
+                                Instant.parse(matcher.group(2))))
+                : Optional.empty();
+    }
+}

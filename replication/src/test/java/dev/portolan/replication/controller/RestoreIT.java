@@ -1,0 +1,231 @@
+package dev.portolan.replication.controller;
+
+import static dev.portolan.replication.fake.ReplicationTestbed.CLAIM;
+import static dev.portolan.replication.fake.ReplicationTestbed.SHOP;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RestorePoint;
+import dev.portolan.model.volume.Rollback;
+import dev.portolan.model.volume.WriteGate;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.fake.ReplicationTestbed;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+
+/** Tests the rollback to an older generation with real agents, directories and sockets. */
+@Timeout(90)
+class RestoreIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    @TempDir Path root;
+    private ReplicationTestbed federation;
+
+    @AfterEach
+    void close() {
+        federation.close();
+    }
+
+    private RestorePoint good;
+    private RestorePoint bad;
+
+    @BeforeEach
+    void writeGoodAndThenBadData() throws Exception {
+        federation = new ReplicationTestbed(root, "fra", "lon");
+        Files.writeString(journal("fra"), "initial");
+        federation.protect("fra", "fra");
+        federation.editPolicy(spec -> spec.withObject("/retention").put("latest", 100));
+        awaitStatus(status -> status.phase().equals("Protected"));
+        good = write("good");
+        bad = write("bad");
+    }
+
+    @Test
+    void rollsBackKeepsTheCurrentContentAndCanBeUndone() throws Exception {
+        Instant lastWrite = federation.now();
+        restore("back", "'asOf': '" + good.time().plusMillis(1) + "'");
+        awaitStatus(status -> status.recovery().isPresent());
+        federation.startLeader(2);
+
+        Recovery recovery = awaitEnd("back").recovery().orElseThrow();
+        assertThat(journal("fra")).hasContent("good");
+        assertThat(store("fra").resolve("divergence-e1/content/" + CLAIM + "/journal"))
+                .hasContent("bad");
+        assertThat(federation.status().lastRecovery()).contains(recovery);
+        assertThat(recovery.describe()).startsWith("restore on fra took");
+        assertThat(recovery.generation()).isEqualTo(good.generation());
+        assertThat(recovery.lostAfter()).contains(good.time());
+        assertThat(recovery.lostUntil().orElseThrow()).isAfter(lastWrite);
+
+        restore("undo", "'generation': " + bad.generation());
+        assertThat(awaitEnd("undo").recovery().orElseThrow().epoch()).isEqualTo(new Epoch(3));
+        assertThat(journal("fra")).hasContent("bad");
+    }
+
+    @Test
+    void retentionSparesThePointAndALaterFailoverKeepsTheRestoredContent() {
+        restore("back", "'generation': " + good.generation());
+        await().pollInterval(Duration.ofMillis(5))
+                .atMost(TIMEOUT)
+                .until(() -> isInStage(Rollback.Stage.Prepare));
+        // The final snapshot then prunes every generation that is not spared.
+        federation.editPolicy(spec -> spec.withObject("/retention").put("latest", 1));
+        assertThat(awaitEnd("back").reason()).isEqualTo("Completed");
+
+        federation.isolate("fra");
+
+        awaitStatus(status -> status.primary().equals(Optional.of(new ClusterName("lon"))));
+        assertThat(journal("lon")).hasContent("good");
+        assertThat(federation.status().lastRecovery().flatMap(Recovery::lostAfter).orElseThrow())
+                .isAfter(bad.time());
+    }
+
+    @Test
+    void aFailoverInTheMiddleStartsFromTheContentBeforeTheRestore() throws Exception {
+        var died = new AtomicBoolean();
+        federation
+                .member("fra")
+                .beforeMount(() -> {
+                    if (died.get() || isInStage(Rollback.Stage.Apply)) {
+                        died.set(true);
+                        throw new ReplicationException("the node is dying");
+                    }
+                });
+        restore("back", "'generation': " + good.generation());
+        await().atMost(TIMEOUT).untilTrue(died);
+        Files.writeString(journal("fra"), "half");
+        federation.isolate("fra");
+
+        assertThat(awaitEnd("back").reason()).isEqualTo("Aborted");
+        awaitStatus(status -> status.lastRecovery().isPresent());
+        Recovery recovery = federation.status().lastRecovery().orElseThrow();
+        assertThat(journal("lon")).hasContent("bad");
+        assertThat(recovery.describe()).startsWith("failover from fra to lon");
+        assertThat(recovery.lostAfter().orElseThrow()).isAfter(bad.time());
+    }
+
+    @Test
+    void resumesFromItsFinalSnapshotIfThePointIsDamagedAtTheLastMoment() {
+        federation
+                .member("fra")
+                .beforeMount(() -> {
+                    if (isInStage(Rollback.Stage.Apply)) {
+                        damage(good);
+                    }
+                });
+        restore("back", "'generation': " + good.generation());
+
+        assertThat(awaitEnd("back").message()).contains("is damaged or missing on fra");
+        awaitStatus(status -> status.epoch().equals(new Epoch(3)) && status.recovery().isEmpty());
+        assertThat(journal("fra")).hasContent("bad");
+        assertThat(federation.status().lastRecovery()).isEmpty();
+    }
+
+    @Test
+    void badRequestsFailWithoutStoppingTheApplication() {
+        federation.request("unaccepted", "'type': 'Restore', 'restore': {'generation': 1}");
+        assertThat(awaitEnd("unaccepted").reason()).isEqualTo("DataLossNotAccepted");
+        restore("early", "'asOf': '2001-01-01T00:00:00Z'");
+        assertThat(awaitEnd("early").reason()).isEqualTo("NoRestorePoint");
+        damage(good);
+        restore("damaged", "'generation': " + good.generation());
+        assertThat(awaitEnd("damaged").reason()).isEqualTo("RestorePointLost");
+
+        assertThat(federation.events()).noneMatch(event -> event.startsWith("RestoreStarted"));
+        assertThat(federation.status().epoch()).isEqualTo(new Epoch(1));
+    }
+
+    /** Replaces the journal, and returns the first listed point that contains the change. */
+    private RestorePoint write(String content) {
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        federation
+                                        .agent("fra")
+                                        .gate()
+                                        .tryWrite(
+                                                SHOP,
+                                                CLAIM,
+                                                _ -> overwrite(journal("fra"), content))
+                                instanceof WriteGate.Permitted);
+        Instant written = federation.now();
+        awaitStatus(status ->
+                status.restorePoints().get("data").stream()
+                        .anyMatch(point -> point.time().isAfter(written)));
+        return federation.status().restorePoints().get("data").getFirst();
+    }
+
+    private void damage(RestorePoint point) {
+        overwrite(
+                store("fra").resolve("e1-g" + point.generation() + ".manifest"),
+                "edited by hand, and long enough to hold a checksum");
+    }
+
+    private static void overwrite(Path file, String content) {
+        try {
+            Files.writeString(file, content);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean isInStage(Rollback.Stage stage) {
+        return federation
+                .member("fra")
+                .listGroups()
+                .getFirst()
+                .spec()
+                .rollback()
+                .filter(rollback -> rollback.stage() == stage)
+                .isPresent();
+    }
+
+    private void restore(String name, String choice) {
+        federation.request(
+                name, "'type': 'Restore', 'acceptDataLoss': true, 'restore': {" + choice + "}");
+    }
+
+    private RecoveryOperation.Status awaitEnd(String name) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(federation.operation(name).hasEnded())
+                                .as("%s %s", federation.operation(name), federation.events())
+                                .isTrue());
+        return federation.operation(name);
+    }
+
+    private Path journal(String member) {
+        return WriterPod.journalOf(federation, member);
+    }
+
+    private void awaitStatus(Predicate<ProtectedApplication.Status> condition) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(condition.test(federation.status()))
+                                .as("%s %s", federation.status(), federation.events())
+                                .isTrue());
+    }
+
+    private Path store(String member) {
+        return federation.dataDirectory(member).resolve("shop_orders_data");
+    }
+}
