@@ -24,7 +24,7 @@ spec:
     metadata: {labels: {app: ring}}
     spec:
       terminationGracePeriodSeconds: 1
-      securityContext: {runAsUser: 1000, fsGroup: 2000, supplementalGroups: [0, 6]} # root or disk owns the device
+      securityContext: {fsGroup: 2000}
       containers:
         - name: main
           image: busybox:1
@@ -33,7 +33,7 @@ spec:
             - -ec
             - |
               [ ! -e /data/locked ] || touch /data/restored-while-locked
-              [ -e /data/name ] || { hostname >/dev/raw; hostname >/data/name; }
+              [ -e /data/name ] || { hostname >/dev/raw; hostname >/data/name; chown 1000 /data/name; }
               exec sleep 9999
           volumeMounts: [{name: data, mountPath: /data}]
           volumeDevices: [{name: raw, devicePath: /dev/raw}]

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.client.http.WebSocket;
 import io.fabric8.kubernetes.client.http.WebSocketHandshakeException;
 import io.fabric8.kubernetes.client.utils.URLUtils;
 
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -72,11 +73,17 @@ final class PodExec implements WebSocket.Listener {
             }
             return Optional.of("the command did not end within " + timeoutSeconds + " s");
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof WebSocketHandshakeException refusal
-                    && refusal.getResponse().code() == 400) {
+            if (!(e.getCause() instanceof WebSocketHandshakeException refusal)) {
+                throw new ReplicationException("cannot run a command in " + podPath, e);
+            }
+            int code = refusal.getResponse().code();
+            if (code == HttpURLConnection.HTTP_BAD_REQUEST) {
                 return Optional.of("the API server refused the command; check hooks.container");
             }
-            throw new ReplicationException("cannot run a command in " + podPath, e);
+            throw new ReplicationException(
+                    "cannot run a command in %s (HTTP %d); is its container running?"
+                            .formatted(podPath, code),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ReplicationException("interrupted while running a command in " + podPath, e);

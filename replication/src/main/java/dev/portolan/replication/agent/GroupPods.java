@@ -5,6 +5,7 @@ import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.replication.generation.WritePause;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -16,10 +17,13 @@ import java.util.Optional;
  * #measureClaims}. The other methods that act need the lock of the {@link GroupAgent}.
  */
 final class GroupPods {
+    private static final Duration HOOK_RETRY_INTERVAL = Duration.ofSeconds(5);
+
     private final AgentPorts ports;
     private final PodFence fence;
     private final GroupWriteGate gate;
     private final HookRunner hooks;
+    private long nextHookRetryNanos;
     private volatile boolean draining;
     private boolean holdingMounts;
     private volatile Map<String, Long> claimBytes = Map.of();
@@ -32,6 +36,7 @@ final class GroupPods {
         this.gate = gate;
         fence = ports.node().pods();
         hooks = new HookRunner(fence::exec);
+        nextHookRetryNanos = ports.clock().nanos().getAsLong();
     }
 
     void armWatchdog() {
@@ -125,7 +130,11 @@ final class GroupPods {
     void followHooks(VolumeGroup.Spec spec) {
         boolean runs = gate.fence().ledger().isWriter() && !spec.workload().scaledToZero();
         hooks.configure(spec.workload().hooks().filter(_ -> runs));
-        hooks.finish(claims());
+        long nowNanos = ports.clock().nanos().getAsLong();
+        if (nowNanos - nextHookRetryNanos >= 0) {
+            nextHookRetryNanos = nowNanos + HOOK_RETRY_INTERVAL.toNanos();
+            hooks.finish(claims());
+        }
     }
 
     String hookProblem() {
