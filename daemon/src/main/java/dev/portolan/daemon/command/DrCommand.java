@@ -304,4 +304,9 @@ public final class DrCommand {
         writer.println(text);
         writer.flush();
     }
+
+    /** Returns the control cluster's kubeconfig, for subcommands in other classes. */
+    UserKubeconfig kubeconfig() {
+        return server.kubeconfig();
+    }
 }

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
@@ -29,10 +30,10 @@ import java.util.concurrent.Callable;
         name = "fetch",
         description =
                 "Downloads the writes that a former primary or a restore has kept, as one tar file"
-                    + " per volume group and epoch. Needs kubectl.")
+                        + " per volume group and epoch. Needs kubectl.")
 final class DrFetchCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private ControlAccessOptions server;
+    @ParentCommand private DrCommand dr;
     @Mixin private ApplicationSelection selection;
 
     @Option(
@@ -41,7 +42,7 @@ final class DrFetchCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "A kubeconfig for the member that holds the writes. It must allow exec into the"
-                        + " pods of portolan-system.")
+                            + " pods of portolan-system.")
     private Path memberKubeconfig;
 
     @Option(
@@ -64,7 +65,7 @@ final class DrFetchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        UserKubeconfig config = server.kubeconfig();
+        UserKubeconfig config = dr.kubeconfig();
         List<ProtectedApplication> applications;
         try (ControlClient control = new ControlClient(config)) {
             applications = selection.require(new RecoveryClient(control), config);
@@ -83,7 +84,7 @@ final class DrFetchCommand implements Callable<Integer> {
                             (pod.isPresent()
                                             ? "fetching: "
                                             : "skipped, because the kubeconfig is for another"
-                                                  + " member: ")
+                                                    + " member: ")
                                     + ProtectionReport.describe(kept));
                     out.flush();
                     if (pod.isPresent()) {

@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
@@ -34,10 +35,10 @@ import java.util.concurrent.Callable;
         name = "restore",
         description =
                 "Rolls an application's volumes back to an older snapshot. The application"
-                    + " restarts, and loses the later writes.")
+                        + " restarts, and loses the later writes.")
 final class DrRestoreCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private ControlAccessOptions server;
+    @ParentCommand private DrCommand dr;
     @Mixin private ApplicationSelection selection;
     @Mixin private OutputOptions output;
 
@@ -54,7 +55,7 @@ final class DrRestoreCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             description =
                     "The time to wait (default: ${DEFAULT-VALUE}). The operation continues after a"
-                        + " timeout.")
+                            + " timeout.")
     private int timeoutSeconds = 1800;
 
     /** The options of which exactly one is given. */
@@ -67,7 +68,7 @@ final class DrRestoreCommand implements Callable<Integer> {
                 paramLabel = "TIME",
                 description =
                         "Chooses each volume group's newest snapshot at or before this time, such"
-                            + " as 2026-03-01T03:00:00Z.")
+                                + " as 2026-03-01T03:00:00Z.")
         private @Nullable OffsetDateTime asOf;
 
         @Option(
@@ -75,7 +76,7 @@ final class DrRestoreCommand implements Callable<Integer> {
                 paramLabel = "NUMBER",
                 description =
                         "Chooses the snapshot with this number. Only for an application with one"
-                            + " volume group.")
+                                + " volume group.")
         private @Nullable Long generation;
     }
 
@@ -84,7 +85,7 @@ final class DrRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        UserKubeconfig config = server.kubeconfig();
+        UserKubeconfig config = dr.kubeconfig();
         PrintWriter out = spec.commandLine().getOut();
         try (ControlClient control = new ControlClient(config)) {
             var client = new RecoveryClient(control);
