@@ -82,6 +82,44 @@ class VolumeClaimsIT {
         }
     }
 
+    @Test
+    void aDrillStartsThreePodsOnNewLocalVolumes(@TempDir Path images) throws IOException {
+        try (var volumes = new LocalVolumes(federation, images)) {
+            volumes.add("alpha", "alpha", "fast", 3);
+            volumes.add("gamma", "gamma", "slow", 3);
+            volumes.add("gamma", "gamma-2", "slow", 3);
+            try {
+                control().run("apply", "-f", MANIFESTS + "three-pods.yaml");
+                awaitProtected("ring", "alpha", 3);
+                List<String> original = describePods("alpha");
+                awaitCopyOfNow("ring");
+
+                dr("drill", "ring", "--keep", "600");
+
+                LabKubectl gamma = namespace.member("gamma");
+                assertThat(
+                                gamma.run("get", "pods", "-l", "portolan.dev/drill", "-o", "name")
+                                        .lines()
+                                        .map(pod -> gamma.exec(pod, DESCRIBE))
+                                        .toList())
+                        .isEqualTo(original);
+            } finally {
+                control().run("delete", "-f", MANIFESTS + "three-pods.yaml", "--timeout=120s");
+                namespace.inMembers("delete", "pvc", "-l", "app=ring", "--timeout=120s");
+            }
+            eventually(() ->
+                    assertThat(
+                                    namespace.inMembers(
+                                            "get",
+                                            "volumedrills,pvc",
+                                            "-l",
+                                            "portolan.dev/drill",
+                                            "-o",
+                                            "name"))
+                            .isEmpty());
+        }
+    }
+
     private void growAndRelocate(List<String> original) {
         namespace
                 .member("alpha")

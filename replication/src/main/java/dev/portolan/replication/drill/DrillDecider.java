@@ -64,7 +64,10 @@ public final class DrillDecider {
         if (superseded) {
             return Optional.of(
                     status.failed(
-                            "Superseded", "a failover or move of the application took over", now));
+                            "Superseded",
+                            "the application is failing over or moving, or its volume groups"
+                                    + " changed",
+                            now));
         }
         if (workload.isEmpty()) {
             return Optional.of(status.failed("Aborted", "the workload was deleted", now));

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Builds the objects of one drill. Their names start with the drill's, and they have only its
@@ -95,6 +95,7 @@ public final class DrillManifests {
 
     private Document claim(VolumeGroup.ClaimStorage storage) {
         ObjectNode spec = Json.mapper().createObjectNode();
+        spec.put("volumeMode", storage.volumeMode());
         storage.accessModes().forEach(spec.putArray("accessModes")::add);
         spec.withObject("/resources/requests").put("storage", storage.size());
         if (!storage.storageClass().isEmpty()) {
@@ -134,11 +135,12 @@ public final class DrillManifests {
                     .put("name", "claim-" + i)
                     .putObject("persistentVolumeClaim")
                     .put("claimName", VolumeDrill.claimName(name, claims.get(i).claim()));
+            boolean isBlock = claims.get(i).volumeMode().equals("Block");
             container
-                    .withArray("/volumeMounts")
+                    .withArray(isBlock ? "/volumeDevices" : "/volumeMounts")
                     .addObject()
                     .put("name", "claim-" + i)
-                    .put("mountPath", "/claims/" + i);
+                    .put(isBlock ? "devicePath" : "mountPath", "/claims/" + i);
         }
         return pod(name + "-restore-" + groupName(group), spec);
     }
@@ -159,7 +161,8 @@ public final class DrillManifests {
                 workload.items("spec", "volumeClaimTemplates").isEmpty()
                         ? 1
                         : Math.max(1, workload.at("spec", "replicas").asInt(1));
-        return IntStream.range(0, count)
+        long first = workload.at("spec", "ordinals", "start").asLong();
+        return LongStream.range(first, first + count)
                 .mapToObj(ordinal ->
                         pod(name + "-" + ordinal, IsolatedPodSpec.of(workload, ordinal, claims)))
                 .toList();

@@ -34,7 +34,7 @@ final class IsolatedPodSpec {
     /**
      * @param claims the drill's claim for each protected claim; any other claim becomes an emptyDir
      */
-    static ObjectNode of(Document workload, int ordinal, Map<String, String> claims) {
+    static ObjectNode of(Document workload, long ordinal, Map<String, String> claims) {
         ObjectNode spec = workload.mutableCopy().withObject("/spec/template/spec");
         spec.remove(
                 List.of(
@@ -55,7 +55,7 @@ final class IsolatedPodSpec {
             spec.put("hostname", podName);
             fields.put("metadata.name", podName);
             fields.put(labelPath("statefulset.kubernetes.io/pod-name"), podName);
-            fields.put(labelPath("apps.kubernetes.io/pod-index"), Integer.toString(ordinal));
+            fields.put(labelPath("apps.kubernetes.io/pod-index"), Long.toString(ordinal));
             addClaimTemplates(spec, workload, podName);
         }
         Set<String> shared = new HashSet<>();

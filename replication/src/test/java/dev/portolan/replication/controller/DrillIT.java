@@ -49,10 +49,10 @@ class DrillIT {
                 .extracting(pod -> pod.at("spec", "affinity").findValue("values").get(0).asText())
                 .containsExactly("node-0", "node-1");
 
-        bed.restored("a", 4, "");
+        bed.restored("data", 4, "");
         assertThat(bed.operation("d").reason()).isEqualTo("Restoring");
         bed.changeLeader();
-        bed.restored("b", 9, "");
+        bed.restored("data.1", 9, "");
         List<Document> pods = bed.objects("Pod");
         assertThat(pods)
                 .extracting(pod -> pod.text("spec", "hostname"))
@@ -77,6 +77,29 @@ class DrillIT {
         assertThat(bed.events).containsOnlyOnce("DrillPassed");
         assertThat(bed.writes).endsWith("-Pod", "-Pod", "-VolumeDrill");
         assertThat(bed.drillObjects()).isEmpty();
+    }
+
+    @Test
+    void followsTheVolumeModeAndTheFirstOrdinal() {
+        bed.edit(DrillTestbed.WORKLOAD, root -> root.withObject("/spec/ordinals").put("start", 1));
+        bed.put(
+                bed.objects("VolumeGroup")
+                        .getLast()
+                        .edit(root ->
+                                root.withObject("/spec/storage/0").put("volumeMode", "Block")));
+        bed.request("d", KEPT);
+        assertThat(bed.objects("PersistentVolumeClaim"))
+                .extracting(claim -> claim.text("spec", "volumeMode"))
+                .containsExactly("Filesystem", "Block");
+        assertThat(bed.objects("Pod"))
+                .extracting(pod -> pod.at("spec", "containers").get(0).has("volumeDevices"))
+                .containsExactly(false, true);
+
+        bed.restored("data", 1, "");
+        bed.restored("data.1", 1, "");
+        assertThat(bed.objects("Pod"))
+                .extracting(pod -> pod.text("spec", "hostname"))
+                .containsExactly("db-1", "db-2");
     }
 
     @Test
@@ -110,7 +133,7 @@ class DrillIT {
     @Test
     void startsNoCopyAfterAFailedRestore() {
         bed.request("d", "'type': 'Drill'");
-        bed.restored("a", 0, "no space left");
+        bed.restored("data", 0, "no space left");
         assertThat(bed.operation("d").message()).endsWith("no space left");
         assertThat(bed.events).contains("DrillFailed");
         assertThat(bed.drillObjects()).isEmpty();
@@ -129,7 +152,7 @@ class DrillIT {
         Document namespace =
                 json(
                         "{'kind': 'Namespace', 'metadata': {'name': 'shop', 'labels':"
-                            + " {'pod-security.kubernetes.io/enforce': 'restricted'}}}");
+                                + " {'pod-security.kubernetes.io/enforce': 'restricted'}}}");
         bed.store.put(ResourceKey.of(ResourceType.NAMESPACES, "shop"), namespace);
         bed.put(json("{'kind': 'Namespace', 'metadata': {'name': 'shop'}}"));
         bed.request("d", KEPT);
@@ -253,8 +276,8 @@ class DrillIT {
 
     private List<Document> startCopy() {
         bed.request("d", KEPT);
-        bed.restored("a", 1, "");
-        bed.restored("b", 1, "");
+        bed.restored("data", 1, "");
+        bed.restored("data.1", 1, "");
         return bed.objects("Pod");
     }
 }

@@ -99,11 +99,11 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
                         """
                         {'metadata': {'namespace': 'shop', 'name': 'db'},
                          'spec': {'policyRef': 'p', 'workload': {'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'name': 'db'},
-                          'groups': [{'name': 'a'}, {'name': 'b'}]},
+                          'groups': [{'name': 'data'}]},
                          'status': {'primary': 'fra', 'epoch': 1, 'replicas': [{'member': 'lon', 'generation': 7, 'verified': true}]}}
                         """));
-        addGroup("a", 0);
-        addGroup("b", 1);
+        addGroup("data", 0);
+        addGroup("data.1", 1);
         reader =
                 new ApplicationViewReader(
                         store,
@@ -130,7 +130,7 @@ final class DrillTestbed implements MemberPort, AutoCloseable {
     }
 
     void failOver() {
-        raise("a", new Epoch(1), LON);
+        raise("data", new Epoch(1), LON);
     }
 
     private void raise(String group, Epoch expected, ClusterName primary) {
