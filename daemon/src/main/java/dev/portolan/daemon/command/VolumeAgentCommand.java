@@ -3,6 +3,7 @@ package dev.portolan.daemon.command;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.volumes.KubernetesDrillApi;
+import dev.portolan.daemon.volumes.KubernetesSnapshotApi;
 import dev.portolan.daemon.volumes.KubernetesVolumeApi;
 import dev.portolan.daemon.volumes.NodeNetwork;
 import dev.portolan.members.connect.KubernetesClientSettings;
@@ -17,7 +18,9 @@ import dev.portolan.replication.agent.AgentPorts;
 import dev.portolan.replication.agent.PauseBarrier;
 import dev.portolan.replication.agent.VolumeAgent;
 import dev.portolan.replication.agent.VolumeAgentOptions;
+import dev.portolan.replication.csi.CsiSnapshots;
 import dev.portolan.replication.mover.PeerTls;
+import dev.portolan.replication.node.HolderPod;
 import dev.portolan.replication.node.LocalPods;
 import dev.portolan.replication.node.NodeClaimMounts;
 import dev.portolan.replication.node.NodeFiles;
@@ -129,14 +132,19 @@ public final class VolumeAgentCommand implements Callable<Integer> {
         KubernetesVolumeApi api =
                 lifecycle.add("api", new KubernetesVolumeApi(connection, Optional.of(node)));
         var pods = new LocalPods(api, files);
+        var mounts = new NodeClaimMounts(api, files, pods);
+        var snapshots =
+                new CsiSnapshots(
+                        new KubernetesSnapshotApi(api), mounts, new HolderPod(node, image));
         var ports =
                 new AgentPorts(
                         api,
-                        new NodeClaimMounts(api, files, pods),
+                        mounts,
                         new AgentNode(
                                 node,
                                 nodeAddress,
-                                new NodePodFence(api, pods, watchdog, node, image)),
+                                new NodePodFence(api, pods, watchdog, node, image),
+                                Optional.of(snapshots)),
                         new NodeNetwork(transferPort, witnessPort),
                         new AgentClock(System::nanoTime, InstantSource.system()),
                         PauseBarrier.NEVER_PAUSED);

@@ -219,18 +219,19 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
         send("DELETE", corePath(key, key.name()), options, 404, 409);
     }
 
-    private Optional<Document> read(String path) {
+    Optional<Document> read(String path) {
         return Optional.of(send("GET", path, null, 404))
                 .filter(MemberApi.Response::isSuccess)
                 .map(MemberApi.Response::body);
     }
 
     /** Returns a successful response, or one with an expected error code. */
-    private MemberApi.Response send(
+    MemberApi.Response send(
             String method, String path, @Nullable Document body, Integer... expected) {
         try {
-            MemberApi.Response response =
-                    api.send(method, path, body == null ? null : "application/json", body);
+            String type =
+                    method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+            MemberApi.Response response = api.send(method, path, body == null ? null : type, body);
             if (!response.isSuccess() && !List.of(expected).contains(response.code())) {
                 throw new ReplicationException(
                         method + " " + path + " failed: " + response.message());

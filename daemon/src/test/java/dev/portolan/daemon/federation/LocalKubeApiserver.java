@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A test fixture that runs a real kube-apiserver and etcd on loopback. There are no controllers or
- * kubelets, so applied objects are only stored.
+ * A test fixture that runs a real kube-apiserver and etcd on loopback. There are no kubelets, and
+ * no controllers unless a test starts them.
  */
 final class LocalKubeApiserver implements AutoCloseable {
-    private static final String TOKEN = "of-a-test";
+    static final String TOKEN = "of-a-test";
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
     private final List<Process> processes = new ArrayList<>();
@@ -103,6 +103,18 @@ final class LocalKubeApiserver implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve(program.getFileName() + ".log").toFile())
                         .start());
+    }
+
+    /** Starts the named controllers of a real kube-controller-manager. */
+    void startControllers(String controllers) throws IOException {
+        start(
+                ExternalPrograms.require("kube-controller-manager"),
+                List.of(),
+                "--kubeconfig=" + kubeconfig(),
+                "--controllers=" + controllers,
+                "--leader-elect=false",
+                "--pvclaimbinder-sync-period=1s",
+                "--secure-port=0");
     }
 
     /** Returns the path of an administrator's kubeconfig. */

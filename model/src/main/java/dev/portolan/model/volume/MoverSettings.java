@@ -5,10 +5,13 @@ package dev.portolan.model.volume;
  *
  * @param bytesPerSecond the limit for the transfers to each replica; zero for none
  */
-public record MoverSettings(Retention retention, long bytesPerSecond) {
-    public static final MoverSettings DEFAULT = new MoverSettings(Retention.DEFAULT, 0);
+public record MoverSettings(
+        Retention retention, long bytesPerSecond, SnapshotMethod snapshotMethod) {
+    public static final MoverSettings DEFAULT =
+            new MoverSettings(Retention.DEFAULT, 0, SnapshotMethod.Auto);
 
     public MoverSettings {
         retention = retention == null ? Retention.DEFAULT : retention;
+        snapshotMethod = snapshotMethod == null ? SnapshotMethod.Auto : snapshotMethod;
     }
 }

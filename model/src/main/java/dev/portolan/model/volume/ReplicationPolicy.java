@@ -37,7 +37,8 @@ public record ReplicationPolicy(String name, Spec spec) {
             AutoFailover autoFailover,
             Map<String, String> storageClassMap,
             Retention retention,
-            Optional<String> bandwidthLimit) {
+            Optional<String> bandwidthLimit,
+            SnapshotMethod snapshotMethod) {
         public Spec {
             rpo = rpo == null ? "5m" : rpo;
             DurationParser.parse(rpo);
@@ -54,6 +55,7 @@ public record ReplicationPolicy(String name, Spec spec) {
                             : autoFailover;
             storageClassMap = storageClassMap == null ? Map.of() : Map.copyOf(storageClassMap);
             retention = retention == null ? Retention.DEFAULT : retention;
+            snapshotMethod = snapshotMethod == null ? SnapshotMethod.Auto : snapshotMethod;
             bandwidthLimit = bandwidthLimit == null ? Optional.empty() : bandwidthLimit;
             if (bandwidthLimit.filter(limit -> Bytes.parse(limit).value() < 1024).isPresent()) {
                 throw new IllegalArgumentException(
@@ -63,7 +65,9 @@ public record ReplicationPolicy(String name, Spec spec) {
 
         public MoverSettings moverSettings() {
             return new MoverSettings(
-                    retention, bandwidthLimit.map(limit -> Bytes.parse(limit).value()).orElse(0L));
+                    retention,
+                    bandwidthLimit.map(limit -> Bytes.parse(limit).value()).orElse(0L),
+                    snapshotMethod);
         }
 
         /** Returns a storage class, or its replacement if the member lacks it. */

@@ -13,6 +13,7 @@ import java.util.Optional;
  *     empty
  * @param writer the epoch in which this member last wrote the volumes
  * @param usedGenerations the highest number that an earlier host may have given to a snapshot
+ * @param snapshots the way in which a primary on a real node takes snapshots
  */
 public record VolumeGroupHost(
         String node,
@@ -21,7 +22,8 @@ public record VolumeGroupHost(
         String unguarded,
         Epoch writer,
         Generation usedGenerations,
-        Optional<HostRequest> request) {
+        Optional<HostRequest> request,
+        Optional<SnapshotReport> snapshots) {
     public static final VolumeGroupHost NONE = of("", "", false, "", Epoch.NONE);
 
     public VolumeGroupHost {
@@ -31,13 +33,21 @@ public record VolumeGroupHost(
         writer = writer == null ? Epoch.NONE : writer;
         usedGenerations = usedGenerations == null ? Generation.NONE : usedGenerations;
         request = request == null ? Optional.empty() : request;
+        snapshots = snapshots == null ? Optional.empty() : snapshots;
     }
 
     /** Returns what a host reports about itself. */
     public static VolumeGroupHost of(
             String node, String address, boolean awaitingPod, String unguarded, Epoch writer) {
         return new VolumeGroupHost(
-                node, address, awaitingPod, unguarded, writer, Generation.NONE, Optional.empty());
+                node,
+                address,
+                awaitingPod,
+                unguarded,
+                writer,
+                Generation.NONE,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns this report together with what other nodes have written to the stored one. */
@@ -51,11 +61,31 @@ public record VolumeGroupHost(
                         : unguarded,
                 writer,
                 stored.usedGenerations(),
-                stored.request());
+                stored.request(),
+                snapshots);
     }
 
     public VolumeGroupHost withRequest(Optional<HostRequest> newRequest) {
         return new VolumeGroupHost(
-                node, address, awaitingPod, unguarded, writer, usedGenerations, newRequest);
+                node,
+                address,
+                awaitingPod,
+                unguarded,
+                writer,
+                usedGenerations,
+                newRequest,
+                snapshots);
+    }
+
+    public VolumeGroupHost withSnapshots(Optional<SnapshotReport> newSnapshots) {
+        return new VolumeGroupHost(
+                node,
+                address,
+                awaitingPod,
+                unguarded,
+                writer,
+                usedGenerations,
+                request,
+                newSnapshots);
     }
 }

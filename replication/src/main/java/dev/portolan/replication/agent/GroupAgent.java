@@ -40,6 +40,7 @@ final class GroupAgent {
     private final LocalGenerations generations;
     private final GroupPods pods;
     private final ReplicationEngine engine;
+    private final StorageSnapshotter storageSnapshotter;
     private final GenerationReplicator replicator;
     private final VolumeLeaseRenewer leaseRenewer;
     private final ReentrantLock lock = new ReentrantLock();
@@ -48,8 +49,8 @@ final class GroupAgent {
     private volatile Epoch lastRejectedEpoch = Epoch.NONE;
     private volatile String message = "";
 
-    /** Guarded by the lock. */
-    private boolean closed;
+    /** Written under the lock. */
+    private volatile boolean closed;
 
     GroupAgent(
             GroupEnvironment environment,
@@ -71,11 +72,17 @@ final class GroupAgent {
                         environment.gate(),
                         ports.node().pods());
         pods = new GroupPods(ports, gate);
+        var snapshotter = new GroupSnapshotter(ports, gate, pods, generations);
+        storageSnapshotter =
+                new StorageSnapshotter(
+                        environment, pods, snapshotter, store, lock, this::isServingIn);
         replicator = new GenerationReplicator(self, generations.store(), ports.network(), options);
         engine =
                 new NativeEngine(
                         environment,
-                        new GroupParts(directory, gate, ledger, pods, generations, replicator));
+                        new GroupParts(directory, gate, ledger, pods, generations, replicator),
+                        snapshotter,
+                        storageSnapshotter);
         leaseRenewer = new VolumeLeaseRenewer(self, group, ports, gate, options);
     }
 
@@ -89,6 +96,10 @@ final class GroupAgent {
 
     GroupPods pods() {
         return pods;
+    }
+
+    StorageSnapshotter storageSnapshotter() {
+        return storageSnapshotter;
     }
 
     Optional<VolumeGroup> desired() {
@@ -170,6 +181,18 @@ final class GroupAgent {
         return engine.runNextAction(volumeGroup);
     }
 
+    /** Returns true if this node may write in an epoch, and no newer spec ends that. */
+    private boolean isServingIn(Epoch epoch) {
+        return !closed
+                && ledger.get().epochSeen().equals(epoch)
+                && gate.denialReason().isEmpty()
+                && desired.map(VolumeGroup::spec)
+                        .filter(spec ->
+                                spec.epoch().equals(epoch)
+                                        && spec.role() == VolumeGroup.Role.Primary)
+                        .isPresent();
+    }
+
     /** Accepts or rejects a transfer that a peer offers. */
     ReceiverPolicy.Decision admit(TransferHello hello) {
         return admission()
@@ -242,7 +265,10 @@ final class GroupAgent {
                 current.stepDown(),
                 0,
                 leaseRenewer.report(),
-                pods.report(current, current.isWriter() && denial.isEmpty()),
+                pods.report(current, current.isWriter() && denial.isEmpty())
+                        .withSnapshots(
+                                desired.filter(_ -> current.isWriter())
+                                        .flatMap(storageSnapshotter::report)),
                 engine.divergences(),
                 engine.retained(desired.flatMap(volumeGroup -> volumeGroup.spec().rollback())));
     }

@@ -60,20 +60,30 @@ final class GroupSnapshotter {
     /** Takes a snapshot and returns its number. Writes are frozen only for the last step. */
     Generation takeSnapshot(VolumeGroup volumeGroup, Epoch epoch) {
         Map<String, Path> directories = ports.directories().forGroup(volumeGroup);
-        Generation number =
-                nextGeneration(
-                        Collections.max(
-                                List.of(
-                                        volumeGroup.spec().promote().orElse(Generation.NONE),
-                                        volumeGroup.status().host().usedGenerations())));
-        var id = new GenerationId(epoch, number);
-        StagedGeneration staged = generations.store().stageSnapshot(id, directories, pods::pause);
-        try (staged) {
-            generations.commit(staged);
+        GenerationId id = nextId(volumeGroup, epoch);
+        try (StagedGeneration staged =
+                generations.store().stageSnapshot(id, directories, pods::pause)) {
+            commit(staged);
         }
-        lastSnapshotTime = Optional.of(staged.manifest().snapshotTime());
-        LOG.debug("event=snapshot-taken group={} id={}", volumeGroup.spec().group(), id);
-        return number;
+        return id.number();
+    }
+
+    /** Stores a snapshot, whose time starts the next interval. */
+    void commit(StagedGeneration staged) {
+        generations.commit(staged);
+        GenerationManifest manifest = staged.manifest();
+        lastSnapshotTime = Optional.of(manifest.snapshotTime());
+        LOG.debug("event=snapshot-taken group={} id={}", manifest.group(), manifest.id());
+    }
+
+    /** Returns the id of the next snapshot. Needs no lock. */
+    GenerationId nextId(VolumeGroup volumeGroup, Epoch epoch) {
+        Generation floor =
+                Collections.max(
+                        List.of(
+                                volumeGroup.spec().promote().orElse(Generation.NONE),
+                                volumeGroup.status().host().usedGenerations()));
+        return new GenerationId(epoch, nextGeneration(floor));
     }
 
     /**

@@ -85,6 +85,7 @@ final class HostElection {
                                 to.unguarded(),
                                 host.writer(),
                                 used,
+                                Optional.empty(),
                                 Optional.empty()));
     }
 

@@ -50,6 +50,21 @@ final class HostedGroup implements AutoCloseable {
                 agent.pods()::measureClaims);
         loops.every("reconcile", pollInterval, agent::reconcile);
         loops.every("status", pollInterval, this::publishStatus);
+        ports.node()
+                .snapshots()
+                .ifPresent(storage ->
+                        loops.every(
+                                "storage-snapshots",
+                                pollInterval,
+                                () -> runStorageSnapshots(storage)));
+    }
+
+    /**
+     * Waits for a spec, which proves that this node is still the host, before it deletes leftovers.
+     */
+    private void runStorageSnapshots(StorageSnapshots storage) {
+        agent.desired()
+                .ifPresent(group -> agent.storageSnapshotter().run(storage, GroupClaims.of(group)));
     }
 
     GroupAgent agent() {

@@ -21,17 +21,23 @@ final class NativeEngine implements ReplicationEngine {
     private final GroupPods pods;
     private final GenerationReplicator replicator;
     private final GroupSnapshotter snapshotter;
+    private final StorageSnapshotter storageSnapshotter;
     private final VolumeHandover handover;
     private final VolumeRollback rollback;
     private final DivergenceDirectories divergences;
 
-    NativeEngine(GroupEnvironment environment, GroupParts parts) {
+    NativeEngine(
+            GroupEnvironment environment,
+            GroupParts parts,
+            GroupSnapshotter snapshotter,
+            StorageSnapshotter storageSnapshotter) {
         AgentPorts ports = environment.ports();
         ledger = parts.ledger();
         generations = parts.generations();
         pods = parts.pods();
         replicator = parts.replicator();
-        snapshotter = new GroupSnapshotter(ports, parts.gate(), pods, generations);
+        this.snapshotter = snapshotter;
+        this.storageSnapshotter = storageSnapshotter;
         handover = new VolumeHandover(ports, generations);
         rollback = new VolumeRollback(ports, ledger, generations, pods);
         divergences = new DivergenceDirectories(parts.directory());
@@ -97,7 +103,7 @@ final class NativeEngine implements ReplicationEngine {
                 ledger.update(current.markAsWriter());
             }
             case AgentAction.ServeAsPrimary() -> {
-                if (snapshotter.isDue(spec)) {
+                if (snapshotter.isDue(spec) && !storageSnapshotter.accept(volumeGroup)) {
                     snapshotter.takeSnapshot(volumeGroup, current.epochSeen());
                 }
                 return replicator.send(spec.sendTo(), current.epochSeen());

@@ -41,6 +41,10 @@ final class SnapshotBuilder {
     /** Writes the manifest into a staged generation, and its pages into the store. */
     Snapshot build(Base newest, StagedGeneration staged, WritePause pause) throws IOException {
         try (var digester = new FileDigester(pages)) {
+            if (pause instanceof WritePause.Copied) {
+                var unstamped = new Base(newest.manifestFile(), new ChangeStamps());
+                return finalPass(digester, unstamped, staged.manifestFile(), pause);
+            }
             Base base = newest;
             for (int pass = 0; pass < MAX_PRE_COPIES; pass++) {
                 long addedBytes = pages.addedBytes();

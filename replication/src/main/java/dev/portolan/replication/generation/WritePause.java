@@ -24,6 +24,20 @@ public interface WritePause {
         void close();
     }
 
+    /**
+     * A pause that is over, and of which the volumes are copies. They are read once and completely:
+     * a file's inode number and ctime prove nothing about another copy.
+     */
+    record Copied(Instant since, boolean applicationConsistent) implements WritePause, Paused {
+        @Override
+        public Paused begin() {
+            return this;
+        }
+
+        @Override
+        public void close() {}
+    }
+
     /** Returns a pause for volumes whose writers have already stopped. */
     static WritePause stoppedAt(Instant time) {
         return () -> crashConsistent(time, () -> {});

@@ -63,6 +63,14 @@ public final class Inode extends Descriptor {
         return scratch.dataAsText(0, (int) check("read the link", length));
     }
 
+    /** Writes the cached data of a directory's whole file system, or of a block device, to disk. */
+    public void syncVolume() throws IOException {
+        boolean isDevice = status().type() == FileType.BLOCK_DEVICE;
+        try (Descriptor open = isDevice ? openForReading() : openDirectory()) {
+            check("sync", (isDevice ? SystemCall.FSYNC : SystemCall.SYNCFS).call(open.fd, 0));
+        }
+    }
+
     /** Returns the file system's magic number, as statfs(2) lists them. */
     public int fileSystemType() throws IOException {
         Scratch scratch = Scratch.current();

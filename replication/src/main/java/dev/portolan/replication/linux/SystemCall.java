@@ -36,6 +36,7 @@ enum SystemCall {
     IOCTL,
     SYNC_FILE_RANGE,
     FSYNC,
+    SYNCFS,
     MKDIRAT,
     MKNODAT,
     SYMLINKAT,

@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 
 /**
  * The idle pod that makes the kubelet mount a group's claims after the workload has left the
- * member, so that the agent can save their content. Its only container is a gate that is never
- * admitted.
+ * member, or the claims restored from a CSI snapshot, so that the agent can save their content. Its
+ * only container is a gate that is never admitted.
  */
-record HolderPod(String node, String image) {
+public record HolderPod(String node, String image) {
     private static final String NAME_PREFIX = "portolan-holder-";
     private static final String LABEL = "portolan.dev/volume-holder";
 
@@ -31,7 +31,7 @@ record HolderPod(String node, String image) {
         return new ResourceKey(ResourceType.PODS, group.name().namespace(), NAME_PREFIX + digest);
     }
 
-    Document manifest(GroupClaims group, Predicate<String> isBlock) {
+    public Document manifest(GroupClaims group, Predicate<String> isBlock) {
         return Document.empty()
                 .edit(root -> {
                     root.put("apiVersion", "v1").put("kind", "Pod");

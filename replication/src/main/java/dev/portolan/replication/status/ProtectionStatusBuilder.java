@@ -71,6 +71,7 @@ public final class ProtectionStatusBuilder {
         conditions = rpoCondition(context, replicas, now).mergeInto(conditions);
         conditions = StorageClassCondition.update(conditions, context, decisions);
         conditions = ConsistencyCondition.update(conditions, view, now);
+        conditions = SnapshotCondition.update(conditions, view, now);
         conditions =
                 fencedCondition(view, decisions, primary.or(before::primary).isPresent(), now)
                         .mergeInto(conditions);

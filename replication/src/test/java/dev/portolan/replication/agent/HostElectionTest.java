@@ -103,13 +103,7 @@ class HostElectionTest {
                         Optional.of(NOW.minusSeconds(1_000)),
                         true)
                 .withHost(
-                        new VolumeGroupHost(
-                                host,
-                                "10.0.0.1",
-                                false,
-                                "",
-                                new Epoch(writer),
-                                Generation.NONE,
-                                request));
+                        VolumeGroupHost.of(host, "10.0.0.1", false, "", new Epoch(writer))
+                                .withRequest(request));
     }
 }

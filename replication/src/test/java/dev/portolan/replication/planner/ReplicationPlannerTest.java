@@ -11,6 +11,7 @@ import dev.portolan.model.placement.PlacementVerdict;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.Retention;
+import dev.portolan.model.volume.SnapshotMethod;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.ReplicationOptions;
 
@@ -203,7 +204,8 @@ class ReplicationPlannerTest {
                 null,
                 Map.of(),
                 Retention.DEFAULT,
-                Optional.empty());
+                Optional.empty(),
+                SnapshotMethod.Auto);
     }
 
     /**

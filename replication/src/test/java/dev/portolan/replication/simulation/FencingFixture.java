@@ -14,6 +14,7 @@ import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
 import dev.portolan.model.volume.Retention;
+import dev.portolan.model.volume.SnapshotMethod;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
 import dev.portolan.replication.view.ApplicationView;
 import dev.portolan.replication.view.ApplicationView.GroupView;
@@ -76,7 +77,8 @@ final class FencingFixture {
                         new ReplicationPolicy.AutoFailover(true, "1s", Optional.empty()),
                         Map.of(),
                         Retention.DEFAULT,
-                        Optional.empty()));
+                        Optional.empty(),
+                        SnapshotMethod.Auto));
     }
 
     /**

@@ -90,6 +90,7 @@ spec:
                         hourly: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of hours whose last generation is kept.}
                         daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of days in UTC whose last generation is kept.}
                     bytesPerSecond: {type: integer, format: int64, minimum: 0, description: The limit for the transfers to each replica; zero for none.}
+                    snapshotMethod: {type: string, enum: [Auto, CSI, Freeze], description: The way in which the primary takes snapshots.}
                 renewed: {type: integer, format: int64, minimum: 0, description: The control cluster's vote. It repeats the latest status.lease.request that it granted.}
                 lease:
                   type: object
@@ -201,6 +202,14 @@ spec:
                     unguarded: {type: string, description: The reason why the fence does not cover some pod that uses the claims.}
                     writer: {type: integer, format: int64, minimum: 0, description: The epoch in which this member last wrote the volumes.}
                     usedGenerations: {type: integer, format: int64, minimum: 0, description: The highest number that an earlier host may have given to a snapshot.}
+                    snapshots:
+                      type: object
+                      description: The way in which a primary takes snapshots.
+                      required: [source]
+                      properties:
+                        source: {type: string, enum: [Freeze, VolumeSnapshot, VolumeGroupSnapshot], description: The origin of the generations' content.}
+                        fallback: {type: boolean, description: "Whether it freezes because CSI snapshots failed, or are missing although the policy asks for them."}
+                        reason: {type: string, description: The reason why it uses no CSI snapshots.}
                     request:
                       type: object
                       description: Another node's request to own the group, because pods that use the claims run there.

@@ -1,0 +1,150 @@
+package dev.portolan.replication.csi;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationException;
+import dev.portolan.replication.agent.GroupClaims;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * Creates, reads and deletes the snapshots, claims and pod of a group's rounds. Not thread-safe.
+ *
+ * <p>They are in the tenant's namespace, so their names are random, and each read checks the UID
+ * that the creation returned. The VolumeGroup owns them: when protection ends, the member's garbage
+ * collector deletes them even if no agent runs.
+ */
+final class TemporaryObjects {
+    private static final String NAME_PREFIX = "portolan-snapshot-";
+    private static final String LABEL = "portolan.dev/snapshot-of";
+
+    /** The label by which a VolumeGroupSnapshot selects the application's claims. */
+    static final String SOURCE_LABEL = "portolan.dev/snapshot-source";
+
+    /** An object, as opposed to a later one of the same name. */
+    record Reference(ResourceKey key, String uid) {}
+
+    private final SnapshotApi api;
+    private final GroupClaims group;
+    private String ownerUid = "";
+
+    TemporaryObjects(SnapshotApi api, GroupClaims group) {
+        this.api = api;
+        this.group = group;
+    }
+
+    GroupClaims group() {
+        return group;
+    }
+
+    /** Returns the value of both labels. A group's name can be too long for one. */
+    String labelValue() {
+        return UUID.nameUUIDFromBytes(group.name().toString().getBytes(UTF_8)).toString();
+    }
+
+    /** Reads the VolumeGroup's UID. Call it before {@link #create}. */
+    void findOwner() {
+        ownerUid =
+                require(key(ResourceType.VOLUME_GROUPS, VolumeGroup.objectName(group.name())))
+                        .uid();
+    }
+
+    Reference create(ResourceType type, String kind, Consumer<ObjectNode> content) {
+        ResourceKey key = key(type, NAME_PREFIX + UUID.randomUUID());
+        Document object =
+                Document.empty()
+                        .edit(root -> {
+                            content.accept(root.put("kind", kind));
+                            ObjectNode metadata = root.withObject("/metadata");
+                            metadata.put("name", key.name());
+                            metadata.withObject("/labels").put(LABEL, labelValue());
+                            metadata.putArray("ownerReferences")
+                                    .addObject()
+                                    .put("apiVersion", ResourceType.PORTOLAN_GROUP + "/v1alpha1")
+                                    .put("kind", VolumeGroup.KIND)
+                                    .put("name", VolumeGroup.objectName(group.name()))
+                                    .put("uid", ownerUid);
+                        });
+        return new Reference(key, api.create(key, object).uid());
+    }
+
+    /** Reads an object, and fails if it was deleted or replaced. */
+    Document read(Reference reference) {
+        return api.get(reference.key())
+                .filter(found -> found.uid().equals(reference.uid()) && !isTerminating(found))
+                .orElseThrow(() ->
+                        new ReplicationException(reference.key() + " was deleted or replaced"));
+    }
+
+    Document require(ResourceKey key) {
+        return api.get(key).orElseThrow(() -> new ReplicationException(key + " does not exist"));
+    }
+
+    /** Returns the VolumeSnapshots that the snapshot controller made for a group snapshot. */
+    List<Document> membersOf(Reference groupSnapshot) {
+        return api.list(ResourceType.VOLUME_SNAPSHOTS, namespace(), "").stream()
+                .filter(snapshot ->
+                        snapshot.at("metadata", "ownerReferences")
+                                .findValuesAsText("uid")
+                                .contains(groupSnapshot.uid()))
+                .toList();
+    }
+
+    /** Sets or, with null, removes the label by which a group snapshot selects a claim. */
+    void labelSource(String claim, @Nullable String value) {
+        api.patch(
+                key(ResourceType.VOLUME_CLAIMS, claim),
+                Document.empty()
+                        .edit(root ->
+                                root.withObject("/metadata/labels").put(SOURCE_LABEL, value)));
+    }
+
+    /** Deletes the objects of all rounds, and returns those that still existed. */
+    List<String> deleteAll() {
+        List<String> found = new ArrayList<>();
+        for (ResourceType type :
+                List.of(
+                        ResourceType.PODS,
+                        ResourceType.VOLUME_CLAIMS,
+                        ResourceType.VOLUME_SNAPSHOTS,
+                        SnapshotApi.GROUP_SNAPSHOTS)) {
+            for (Document object : api.list(type, namespace(), LABEL + "=" + labelValue())) {
+                // The right to label an object must not become the right to delete it.
+                if (object.name().startsWith(NAME_PREFIX)) {
+                    ResourceKey key = key(type, object.name());
+                    found.add(key.toString());
+                    if (!isTerminating(object)) {
+                        api.delete(key, object.uid());
+                    }
+                }
+            }
+        }
+        api.list(ResourceType.VOLUME_CLAIMS, namespace(), SOURCE_LABEL + "=" + labelValue())
+                .forEach(claim -> labelSource(claim.name(), null));
+        return found;
+    }
+
+    ResourceKey key(ResourceType type, String name) {
+        return new ResourceKey(type, namespace(), name);
+    }
+
+    private Namespace namespace() {
+        return group.name().namespace();
+    }
+
+    private static boolean isTerminating(Document object) {
+        return object.has("metadata", "deletionTimestamp");
+    }
+}
