@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -125,6 +126,21 @@ class SnapshotChangesIT {
         assertThat(bytesRead() - read).isLessThan(4 * MIB);
         assertThat(fixture.store.pages().addedBytes() - stored).isEqualTo(16 << 10);
         fixture.assertComesBackFrom(fixture.store);
+    }
+
+    @Test
+    void aCopyOfAVolumeIsReadOnceWhateverItsChangeTimesSay() throws IOException {
+        Files.write(fixture.volume.resolve("db"), new byte[16 * MIB]);
+        awaitSettled();
+        fixture.snapshot();
+        long read = bytesRead();
+
+        GenerationManifest manifest =
+                fixture.snapshot(new WritePause.Copied(Instant.ofEpochSecond(7), true));
+
+        assertThat(bytesRead() - read).isBetween(16L * MIB, 20L * MIB);
+        assertThat(manifest.snapshotTime()).isEqualTo(Instant.ofEpochSecond(7));
+        assertThat(manifest.applicationConsistent()).isTrue();
     }
 
     @Test

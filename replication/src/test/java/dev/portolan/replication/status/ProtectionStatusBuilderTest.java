@@ -13,6 +13,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.volume.SnapshotReport;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.model.volume.VolumeGroupStatus;
@@ -49,35 +50,49 @@ class ProtectionStatusBuilderTest {
 
     @Test
     void aPodThatTheFenceDoesNotCoverMakesFencedFalse() {
-        var name = new GroupName(new Namespace("shop"), "orders", "default");
-        ClusterName primary = CONFIRMED.primary().orElseThrow();
-        var reported =
-                new VolumeGroup(
-                        name.namespace(),
-                        "orders-default",
-                        VolumeGroup.Spec.of(
-                                name, VolumeGroup.Role.Primary, List.of(), CONFIRMED.epoch()),
-                        VolumeGroupStatus.EMPTY.withHost(
-                                VolumeGroupHost.of(
-                                        "n1",
-                                        "",
-                                        false,
-                                        "pod debug lacks the gate",
-                                        CONFIRMED.epoch())));
         var group =
-                new ApplicationView.GroupView(
-                        name,
-                        List.of(),
-                        Optional.of(
-                                new Grant(name, CONFIRMED.epoch(), primary, Generation.NONE, "")),
-                        Optional.empty(),
-                        Set.of(primary),
-                        Map.of(primary, reported));
+                groupOn(
+                        "default",
+                        VolumeGroupHost.of(
+                                "n1", "", false, "pod debug lacks the gate", CONFIRMED.epoch()));
 
         assertThat(afterSeal(CONFIRMED, group).conditions())
                 .filteredOn(condition -> condition.type().equals("Fenced"))
                 .extracting(Condition::reason)
                 .containsExactly("Unguarded");
+    }
+
+    @Test
+    void oneGroupThatFellBackToFreezingMakesCsiSnapshotsFalse() {
+        var working =
+                groupReporting(
+                        "a", new SnapshotReport(SnapshotReport.Source.VolumeSnapshot, false, ""));
+        var failed =
+                groupReporting(
+                        "b", new SnapshotReport(SnapshotReport.Source.Freeze, true, "no quota"));
+        var frozen =
+                groupReporting(
+                        "c", new SnapshotReport(SnapshotReport.Source.Freeze, false, "no class"));
+
+        assertThat(snapshotConditions(List.of(), working, frozen))
+                .singleElement()
+                .matches(Condition::isTrue);
+        List<Condition> fellBack = snapshotConditions(List.of(), working, failed);
+        assertThat(fellBack)
+                .singleElement()
+                .matches(condition -> !condition.isTrue())
+                .extracting(Condition::message)
+                .isEqualTo("snapshots of group b freeze its pods instead: no quota");
+        assertThat(snapshotConditions(fellBack, frozen)).isEmpty();
+    }
+
+    private static List<Condition> snapshotConditions(
+            List<Condition> before, ApplicationView.GroupView... groups) {
+        return SnapshotCondition.update(before, view(CONFIRMED, groups), Instant.EPOCH);
+    }
+
+    private static ApplicationView.GroupView groupReporting(String group, SnapshotReport report) {
+        return groupOn(group, VolumeGroupHost.NONE.withSnapshots(Optional.of(report)));
     }
 
     @Test
@@ -99,15 +114,7 @@ class ProtectionStatusBuilderTest {
         var policy =
                 Document.parse("{\"rpo\": \"5s\", \"replicas\": 1}")
                         .read(ReplicationPolicy.Spec.class);
-        var view =
-                new ApplicationView(
-                        application(before),
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of(),
-                        Map.of(),
-                        List.of(groups),
-                        Optional.empty());
+        var view = view(before, groups);
         var context =
                 new RecoveryContext(
                         view, policy, new Term(1), new ReconcileTime(Instant.EPOCH, Duration.ZERO));
@@ -123,6 +130,37 @@ class ProtectionStatusBuilderTest {
                         List.of(),
                         "");
         return ProtectionStatusBuilder.build(context, before, List.of(sealed));
+    }
+
+    private static ApplicationView.GroupView groupOn(String group, VolumeGroupHost host) {
+        var name = new GroupName(new Namespace("shop"), "orders", group);
+        ClusterName primary = CONFIRMED.primary().orElseThrow();
+        var reported =
+                new VolumeGroup(
+                        name.namespace(),
+                        VolumeGroup.objectName(name),
+                        VolumeGroup.Spec.of(
+                                name, VolumeGroup.Role.Primary, List.of(), CONFIRMED.epoch()),
+                        VolumeGroupStatus.EMPTY.withHost(host));
+        return new ApplicationView.GroupView(
+                name,
+                List.of(),
+                Optional.of(new Grant(name, CONFIRMED.epoch(), primary, Generation.NONE, "")),
+                Optional.empty(),
+                Set.of(primary),
+                Map.of(primary, reported));
+    }
+
+    private static ApplicationView view(
+            ProtectedApplication.Status before, ApplicationView.GroupView... groups) {
+        return new ApplicationView(
+                application(before),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Map.of(),
+                List.of(groups),
+                Optional.empty());
     }
 
     private static ProtectedApplication application(ProtectedApplication.Status status) {
