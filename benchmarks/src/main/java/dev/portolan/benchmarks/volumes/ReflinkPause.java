@@ -49,6 +49,9 @@ final class ReflinkPause {
             tools.time("mount", device, volume.toString());
             try {
                 fill(volume, mebibytes / FILES);
+                // Otherwise the first snapshot would compete with the writeback of the whole
+                // volume.
+                tools.time("sync", "--file-system", volume.toString());
                 snapshotWhileWriting(volume, tools.directory());
             } finally {
                 tools.time("umount", volume.toString());

@@ -22,8 +22,9 @@ final class FileClones implements AutoCloseable {
     /** Each clone holds a descriptor. */
     static final int MAX_CLONES = 1024;
 
-    private record Pending(
-            OpenFile file, ManifestEntry.Data placeholder, long entryEnd, PageDigests previous) {}
+    /** A clone whose manifest entry, which ends at {@code entryEnd}, still needs its digests. */
+    record Pending(
+            OpenFile file, long sizeBytes, boolean sparse, long entryEnd, PageDigests previous) {}
 
     private final List<Pending> pending = new ArrayList<>();
     private final Closer files = Closer.create();
@@ -37,20 +38,16 @@ final class FileClones implements AutoCloseable {
         return clone;
     }
 
-    /** Notes that the manifest entry that ends at {@code entryEnd} still needs its digests. */
-    void defer(
-            OpenFile clone, ManifestEntry.Data placeholder, long entryEnd, PageDigests previous) {
-        pending.add(new Pending(clone, placeholder, entryEnd, previous));
+    void defer(Pending clone) {
+        pending.add(clone);
     }
 
     /** Reads the clones, and writes their digests into the manifest. */
     void complete(FileDigester digester, ManifestWriter manifest) throws IOException {
         for (Pending each : pending) {
-            long sizeBytes = each.placeholder().pages().sizeBytes();
+            long sizeBytes = each.sizeBytes();
             try (OpenFile file = each.file()) {
-                PageDigests pages =
-                        digester.read(
-                                file, sizeBytes, each.placeholder().sparse(), each.previous());
+                PageDigests pages = digester.read(file, sizeBytes, each.sparse(), each.previous());
                 if (pages.sizeBytes() != sizeBytes) {
                     throw new IOException(file + " shrank while its writers were paused");
                 }

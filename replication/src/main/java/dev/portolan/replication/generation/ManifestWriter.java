@@ -46,9 +46,27 @@ final class ManifestWriter implements AutoCloseable {
         GenerationLimits.checkSize(entryCount + 1, pageCount + PageDigests.pageCount(sizeBytes));
     }
 
-    /** Appends an entry, and returns the file offset of its end. */
-    long write(ManifestEntry entry) throws IOException {
-        return write(ByteBuffer.wrap(ManifestEntryCodec.encode(entry)), entry.pages());
+    void write(ManifestEntry entry) throws IOException {
+        write(ByteBuffer.wrap(ManifestEntryCodec.encode(entry)), entry.pages());
+    }
+
+    /**
+     * Appends the entry of an empty file as that of a file of {@code sizeBytes}, and returns the
+     * offset of its end. The digests are a hole until {@link #replaceDigests}, which spares the
+     * pause writing 2 MiB for each GiB.
+     */
+    long writeWithoutDigests(ManifestEntry emptyFile, long sizeBytes) throws IOException {
+        byte[] encoded = ManifestEntryCodec.encode(emptyFile);
+        int length =
+                Math.toIntExact(
+                        encoded.length + PageDigests.pageCount(sizeBytes) * PageDigest.BYTES);
+        // An entry starts with its length, and that of an empty file ends with its size.
+        ByteBuffer.wrap(encoded).putInt(0, length).putLong(encoded.length - Long.BYTES, sizeBytes);
+        count(length, sizeBytes);
+        out.write(encoded);
+        out.flush();
+        file.position(writtenBytes);
+        return writtenBytes;
     }
 
     /** Appends the entry at which a reader stands. */
@@ -56,15 +74,18 @@ final class ManifestWriter implements AutoCloseable {
         write(reader.encodedEntry(), reader.pages());
     }
 
-    private long write(ByteBuffer encoded, PageDigests pages) throws IOException {
-        checkRoomFor(pages.sizeBytes());
-        entryCount++;
-        pageCount += pages.count();
-        contentBytes += pages.sizeBytes();
-        writtenBytes += encoded.limit();
-        ManifestReader.checkFileSize(writtenBytes + Integer.BYTES + PageDigest.BYTES);
+    private void write(ByteBuffer encoded, PageDigests pages) throws IOException {
+        count(encoded.limit(), pages.sizeBytes());
         out.write(encoded.array(), encoded.arrayOffset(), encoded.limit());
-        return writtenBytes;
+    }
+
+    private void count(int entryBytes, long sizeBytes) throws IOException {
+        checkRoomFor(sizeBytes);
+        entryCount++;
+        pageCount += PageDigests.pageCount(sizeBytes);
+        contentBytes += sizeBytes;
+        writtenBytes += entryBytes;
+        ManifestReader.checkFileSize(writtenBytes + Integer.BYTES + PageDigest.BYTES);
     }
 
     /** Replaces the digests of the entry that ends at {@code end} with as many others. */

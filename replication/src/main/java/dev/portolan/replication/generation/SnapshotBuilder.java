@@ -30,6 +30,7 @@ final class SnapshotBuilder {
     private final GenerationId id;
     private final Map<String, Path> volumes;
     private final PageStore pages;
+    private final BusyFiles busy = new BusyFiles();
 
     SnapshotBuilder(GroupName group, GenerationId id, Map<String, Path> volumes, PageStore pages) {
         this.group = group;
@@ -40,7 +41,8 @@ final class SnapshotBuilder {
 
     /** Writes the manifest into a staged generation, and its pages into the store. */
     Snapshot build(Base newest, StagedGeneration staged, WritePause pause) throws IOException {
-        try (var digester = new FileDigester(pages)) {
+        try (busy;
+                var digester = new FileDigester(pages)) {
             if (pause instanceof WritePause.Copied) {
                 var unstamped = new Base(newest.manifestFile(), new ChangeStamps());
                 return finalPass(digester, unstamped, staged.manifestFile(), pause);
@@ -60,11 +62,12 @@ final class SnapshotBuilder {
     }
 
     private Base preCopy(FileDigester digester, Base base, Path file) throws IOException {
+        busy.close();
         try (ManifestReader previous = ManifestReader.open(base.manifestFile());
                 var manifest = new ManifestWriter(file)) {
             manifest.writeHeader(new ManifestReader.Header(group, id, Instant.EPOCH, false));
             ChangeStamps stamps =
-                    new VolumeScanner(digester, previous, base.stamps(), manifest, null)
+                    new VolumeScanner(digester, previous, base.stamps(), manifest, busy, null)
                             .scan(volumes);
             manifest.endEntries();
             return new Base(Optional.of(file), stamps);
@@ -78,13 +81,15 @@ final class SnapshotBuilder {
                 var clones = new FileClones()) {
             ManifestReader.Header header;
             ChangeStamps stamps;
+            busy.flush();
             try (WritePause.Paused paused = pause.begin()) {
+                busy.startWriteback();
                 header =
                         new ManifestReader.Header(
                                 group, id, paused.since(), paused.applicationConsistent());
                 manifest.writeHeader(header);
                 stamps =
-                        new VolumeScanner(digester, previous, base.stamps(), manifest, clones)
+                        new VolumeScanner(digester, previous, base.stamps(), manifest, busy, clones)
                                 .scan(volumes);
             }
             clones.complete(digester, manifest);

@@ -6,12 +6,10 @@ import dev.portolan.replication.linux.FileType;
 import dev.portolan.replication.linux.Inode;
 import dev.portolan.replication.linux.OpenDirectory;
 import dev.portolan.replication.linux.OpenFile;
-import dev.portolan.replication.pages.PageDigest;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +41,7 @@ final class VolumeScanner {
     private final ManifestReader previous;
     private final ChangeStamps previousStamps;
     private final ManifestWriter manifest;
+    private final BusyFiles busy;
 
     /** Present only in the final pass, during which the writers are paused. */
     private final @Nullable FileClones clones;
@@ -54,18 +53,19 @@ final class VolumeScanner {
     private boolean stampsAreReliable;
     private boolean mayClone;
     private boolean cloningWorks;
-    private int expectedClones;
 
     VolumeScanner(
             FileDigester digester,
             ManifestReader previous,
             ChangeStamps previousStamps,
             ManifestWriter manifest,
+            BusyFiles busy,
             @Nullable FileClones clones) {
         this.digester = digester;
         this.previous = previous;
         this.previousStamps = previousStamps;
         this.manifest = manifest;
+        this.busy = busy;
         this.clones = clones;
     }
 
@@ -181,8 +181,8 @@ final class VolumeScanner {
                     file.writeBack();
                 }
                 if (!stamped && clones == null && willBeCloned(parent, file, status)) {
-                    // The final pass replaces this entry. Cloning is quick without dirty pages.
-                    file.writeBack();
+                    // The final pass replaces this entry.
+                    busy.add(inode.openForReading());
                     write(new ManifestEntry(path, metadata, new Data(previousPages(path), false)));
                 } else {
                     readFile(parent, path, metadata, file, status);
@@ -210,14 +210,12 @@ final class VolumeScanner {
         OpenFile clone =
                 (clones != null && isWorthCloning(status)) ? clones.tryClone(parent, file) : null;
         if (clones != null && clone != null) {
-            ByteBuffer blank =
-                    ByteBuffer.allocate((int) PageDigests.pageCount(sizeBytes) * PageDigest.BYTES);
-            var placeholder = new Data(new PageDigests(sizeBytes, blank), sparse);
-            clones.defer(
-                    clone,
-                    placeholder,
-                    write(new ManifestEntry(path, metadata, placeholder)),
-                    before);
+            ordinal++;
+            long entryEnd =
+                    manifest.writeWithoutDigests(
+                            new ManifestEntry(path, metadata, new Data(PageDigests.EMPTY, sparse)),
+                            sizeBytes);
+            clones.defer(new FileClones.Pending(clone, sizeBytes, sparse, entryEnd, before));
         } else {
             write(
                     new ManifestEntry(
@@ -230,16 +228,18 @@ final class VolumeScanner {
     /** Returns true if the pre-copy can leave a busy file to the final pass. */
     private boolean willBeCloned(OpenDirectory parent, OpenFile file, FileStatus status)
             throws IOException {
-        if (!isWorthCloning(status) || expectedClones == FileClones.MAX_CLONES) {
+        if (!isWorthCloning(status) || busy.isFull()) {
             return false;
         }
         if (!cloningWorks) {
+            // The trial blocks the writers of the file while it has dirty pages to write.
+            file.writeBack();
             try (OpenFile trial = parent.cloneAnonymously(file)) {
                 cloningWorks = trial != null;
                 mayClone = cloningWorks;
             }
         }
-        expectedClones += cloningWorks ? 1 : 0;
+
         return cloningWorks;
     }
 
@@ -261,8 +261,8 @@ final class VolumeScanner {
         }
     }
 
-    private long write(ManifestEntry entry) throws IOException {
+    private void write(ManifestEntry entry) throws IOException {
         ordinal++;
-        return manifest.write(entry);
+        manifest.write(entry);
     }
 }
