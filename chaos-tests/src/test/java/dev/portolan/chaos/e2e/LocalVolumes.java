@@ -65,9 +65,7 @@ final class LocalVolumes implements AutoCloseable {
         try (var file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(DEVICE_BYTES);
         }
-        devices.add(
-                CommandResult.run(List.of("losetup", "--find", "--show", image.toString()), "")
-                        .success());
+        devices.add(losetup("--find", "--show", image.toString()));
         return devices.getLast();
     }
 
@@ -78,9 +76,19 @@ final class LocalVolumes implements AutoCloseable {
                 federation
                         .member(member)
                         .run("delete", "pv,storageclass", "-l", "test=local", "--timeout=120s"));
-        CommandResult.run(
-                        Stream.concat(Stream.of("losetup", "--detach"), devices.stream()).toList(),
-                        "")
+        for (String device : devices) {
+            // The kubelet holds a raw volume open with a second loop device, which a power cut
+            // leaves behind.
+            losetup("--noheadings", "--output=NAME", "--associated", device)
+                    .lines()
+                    .forEach(lock -> losetup("--detach", lock));
+            losetup("--detach", device);
+        }
+    }
+
+    private static String losetup(String... arguments) {
+        return CommandResult.run(
+                        Stream.concat(Stream.of("losetup"), Stream.of(arguments)).toList(), "")
                 .success();
     }
 }
