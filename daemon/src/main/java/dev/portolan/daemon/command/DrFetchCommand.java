@@ -78,7 +78,11 @@ final class DrFetchCommand implements Callable<Integer> {
         int fetched = 0;
         for (ProtectedApplication application : applications) {
             for (Divergence.Located kept : application.status().divergences()) {
-                if (epoch.orElse(kept.epoch().value()) == kept.epoch().value()) {
+                if (kept.isInClaims()) {
+                    out.println(
+                            "skipped; export them with the storage's tools: "
+                                    + ProtectionReport.describe(kept));
+                } else if (epoch.orElse(kept.epoch().value()) == kept.epoch().value()) {
                     Optional<String> pod = fetcher.findAgent(kept);
                     out.println(
                             (pod.isPresent()

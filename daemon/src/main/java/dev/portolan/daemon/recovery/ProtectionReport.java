@@ -97,7 +97,7 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
                                                 application.namespace())));
         for (Divergence.Located kept : status.divergences()) {
             notes.add("Unreplicated writes: " + describe(kept));
-            if (!kept.node().isEmpty()) {
+            if (!kept.node().isEmpty() && !kept.isInClaims()) {
                 notes.add(
                         "  fetch:   portolan dr fetch %s -n %s --epoch %s --member-kubeconfig KUBECONFIG_OF_%s"
                                 .formatted(
@@ -114,6 +114,10 @@ public record ProtectionReport(List<ProtectedApplication> applications) {
     }
 
     public static String describe(Divergence.Located kept) {
+        if (kept.isInClaims()) {
+            return "%s kept them from epoch %s in its claims, which are not mirrored until you discard them"
+                    .formatted(kept.member(), kept.epoch());
+        }
         return "%s kept %d bytes from epoch %s in %s%s"
                 .formatted(
                         kept.member(),

@@ -2,7 +2,9 @@ package dev.portolan.daemon.recovery;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.report.ExplainReport;
+import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 
 import java.time.Duration;
@@ -33,6 +35,10 @@ public record RestorePlan(
      */
     public static RestorePlan of(ProtectedApplication application, RestorePoint.Choice choice) {
         ProtectedApplication.Status status = application.status();
+        Optional<String> refusal = CsiAddons.refusal(application, RecoveryOperation.Type.Restore);
+        if (refusal.isPresent()) {
+            throw new ClientException(refusal.get());
+        }
         if (status.restorePoints().isEmpty()) {
             throw new ClientException(
                     application.qualifiedName()

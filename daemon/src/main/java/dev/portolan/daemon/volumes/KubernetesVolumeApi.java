@@ -21,6 +21,7 @@ import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.MemberVolumeApi;
 import dev.portolan.replication.agent.PodCommand;
+import dev.portolan.replication.csiaddons.StorageApi;
 import dev.portolan.replication.node.NodeApi;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -176,6 +177,11 @@ public final class KubernetesVolumeApi implements MemberVolumeApi, NodeApi, Auto
                                 spec.put("storageClassName", storage.storageClass());
                             }
                         }));
+    }
+
+    @Override
+    public StorageApi storage() {
+        return new KubernetesStorageApi(this);
     }
 
     @Override

@@ -3,12 +3,14 @@ package dev.portolan.members.apply;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ImmutableCopy;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.ReservationAnnotation;
 
@@ -83,7 +85,13 @@ public record DesiredState(
                     && desired.isWorkload()
                     && application.status().primary().isPresent()) {
                 Map<String, String> classes = substituteClasses.apply(application);
-                marked.put(desired.key(), desired.withProtection(/* gated= */ true, classes));
+                marked.put(
+                        desired.key(),
+                        new DesiredObject(
+                                        desired.template(),
+                                        desired.asked(),
+                                        mountableShares(desired, application.status()))
+                                .withProtection(/* gated= */ true, classes));
                 for (String claim :
                         desired.template()
                                 .content()
@@ -106,6 +114,21 @@ public record DesiredState(
         }
         byKey.forEach(marked::putIfAbsent);
         return new DesiredState(marked, templateExists, namespaces, holds);
+    }
+
+    /** Takes the replicas from members that must not mount volumes which the storage mirrors. */
+    private static Map<ClusterName, Integer> mountableShares(
+            DesiredObject desired, ProtectedApplication.Status status) {
+        Map<ClusterName, Integer> shares = new HashMap<>(desired.shares());
+        for (Condition condition : status.conditions()) {
+            if (condition.type().equals(CsiAddons.SUSPENDED)) {
+                shares.replaceAll((member, replicas) ->
+                        !condition.isTrue() && status.primary().equals(Optional.of(member))
+                                ? replicas
+                                : 0);
+            }
+        }
+        return shares;
     }
 
     /**

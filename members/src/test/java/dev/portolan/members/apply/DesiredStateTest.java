@@ -95,6 +95,33 @@ class DesiredStateTest {
                         key(ResourceType.CONFIG_MAPS, "settings"), namespace.key());
     }
 
+    @Test
+    void aWorkloadOnMirroredStorageHasPodsOnlyOnItsPrimaryAndNoneWhileSuspended() {
+        putTemplate(
+                ResourceType.DEPLOYMENTS,
+                stored(ResourceType.DEPLOYMENTS, deployment("web", 1), 1));
+        DesiredState placed = desiredStateOf(placement("web", "fra", 1));
+
+        assertThat(mirroredShares(placed, "fra", "False")).containsOnly(Map.entry(name("fra"), 1));
+        assertThat(mirroredShares(placed, "fra", "True")).containsOnly(Map.entry(name("fra"), 0));
+        assertThat(mirroredShares(placed, "lon", "False")).containsOnly(Map.entry(name("fra"), 0));
+    }
+
+    private static Map<ClusterName, Integer> mirroredShares(
+            DesiredState placed, String primary, String suspended) {
+        String status =
+                """
+                {"primary": "%s", "conditions": [{"type": "Suspended", "status": "%s"}]}
+                """
+                        .formatted(primary, suspended);
+        return placed.withProtection(protectionOfWeb(status), _ -> Map.of())
+                .byKey()
+                .values()
+                .iterator()
+                .next()
+                .shares();
+    }
+
     private static List<ProtectedApplication> protectionOfWeb(String status) {
         return List.of(
                 ProtectedApplication.read(

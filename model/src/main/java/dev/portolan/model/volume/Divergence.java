@@ -1,5 +1,7 @@
 package dev.portolan.model.volume;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+
 import dev.portolan.model.cluster.ClusterName;
 
 /**
@@ -10,6 +12,13 @@ import dev.portolan.model.cluster.ClusterName;
  * @param path the directory on the agent's node, with one subdirectory per claim
  */
 public record Divergence(Epoch epoch, long bytes, String path) {
+    private static final String IN_CLAIMS = "its claims";
+
+    /** Returns a divergence that is not a copy: mirrored volumes that have not been resynced. */
+    public static Divergence inClaims(Epoch epoch) {
+        return new Divergence(epoch, 0, IN_CLAIMS);
+    }
+
     /**
      * A divergence and its location in the federation.
      *
@@ -20,6 +29,12 @@ public record Divergence(Epoch epoch, long bytes, String path) {
             ClusterName member, String group, String node, Epoch epoch, long bytes, String path) {
         public Located {
             node = node == null ? "" : node;
+        }
+
+        /** Returns true if the writes are in the member's claims, and not in a directory. */
+        @JsonIgnore
+        public boolean isInClaims() {
+            return path.equals(IN_CLAIMS);
         }
     }
 }

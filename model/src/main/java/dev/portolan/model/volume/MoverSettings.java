@@ -1,17 +1,24 @@
 package dev.portolan.model.volume;
 
+import java.util.Optional;
+
 /**
  * The part of a {@link ReplicationPolicy} that the agents apply to storing and sending generations.
  *
  * @param bytesPerSecond the limit for the transfers to each replica; zero for none
+ * @param csiAddons present if the storage mirrors the volumes
  */
 public record MoverSettings(
-        Retention retention, long bytesPerSecond, SnapshotMethod snapshotMethod) {
+        Retention retention,
+        long bytesPerSecond,
+        SnapshotMethod snapshotMethod,
+        Optional<CsiAddons> csiAddons) {
     public static final MoverSettings DEFAULT =
-            new MoverSettings(Retention.DEFAULT, 0, SnapshotMethod.Auto);
+            new MoverSettings(Retention.DEFAULT, 0, SnapshotMethod.Auto, Optional.empty());
 
     public MoverSettings {
         retention = retention == null ? Retention.DEFAULT : retention;
         snapshotMethod = snapshotMethod == null ? SnapshotMethod.Auto : snapshotMethod;
+        csiAddons = csiAddons == null ? Optional.empty() : csiAddons;
     }
 }

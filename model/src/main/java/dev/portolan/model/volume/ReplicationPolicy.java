@@ -28,6 +28,7 @@ public record ReplicationPolicy(String name, Spec spec) {
      * @param storageClassMap the replacement for a storage class, in the members that lack it
      * @param bandwidthLimit the bytes per second that each group may send to each copy, such as
      *     {@code 50Mi}
+     * @param csiAddons selects the engine for storage that mirrors its own volumes
      */
     public record Spec(
             String rpo,
@@ -38,7 +39,8 @@ public record ReplicationPolicy(String name, Spec spec) {
             Map<String, String> storageClassMap,
             Retention retention,
             Optional<String> bandwidthLimit,
-            SnapshotMethod snapshotMethod) {
+            SnapshotMethod snapshotMethod,
+            Optional<CsiAddons> csiAddons) {
         public Spec {
             rpo = rpo == null ? "5m" : rpo;
             DurationParser.parse(rpo);
@@ -61,13 +63,33 @@ public record ReplicationPolicy(String name, Spec spec) {
                 throw new IllegalArgumentException(
                         "bandwidthLimit must be at least 1Ki, but is " + bandwidthLimit.get());
             }
+            csiAddons = csiAddons == null ? Optional.empty() : csiAddons;
+            if (csiAddons.isPresent() && replicas != 1) {
+                throw new IllegalArgumentException(
+                        "replicas must be 1 with csiAddons, but are " + replicas);
+            }
+        }
+
+        public Spec withCsiAddons(Optional<CsiAddons> newCsiAddons) {
+            return new Spec(
+                    rpo,
+                    newCsiAddons.isPresent() ? 1 : replicas,
+                    spreadBy,
+                    fencing,
+                    autoFailover,
+                    storageClassMap,
+                    retention,
+                    bandwidthLimit,
+                    snapshotMethod,
+                    newCsiAddons);
         }
 
         public MoverSettings moverSettings() {
             return new MoverSettings(
                     retention,
                     bandwidthLimit.map(limit -> Bytes.parse(limit).value()).orElse(0L),
-                    snapshotMethod);
+                    snapshotMethod,
+                    csiAddons);
         }
 
         /** Returns a storage class, or its replacement if the member lacks it. */

@@ -39,7 +39,8 @@ final class GroupAgent {
     private final DurableLedger ledger;
     private final LocalGenerations generations;
     private final GroupPods pods;
-    private final ReplicationEngine engine;
+    private final ReplicationEngine nativeEngine;
+    private final ReplicationEngine csiAddonsEngine;
     private final StorageSnapshotter storageSnapshotter;
     private final GenerationReplicator replicator;
     private final VolumeLeaseRenewer leaseRenewer;
@@ -77,12 +78,9 @@ final class GroupAgent {
                 new StorageSnapshotter(
                         environment, pods, snapshotter, store, lock, this::isServingIn);
         replicator = new GenerationReplicator(self, generations.store(), ports.network(), options);
-        engine =
-                new NativeEngine(
-                        environment,
-                        new GroupParts(directory, gate, ledger, pods, generations, replicator),
-                        snapshotter,
-                        storageSnapshotter);
+        var parts = new GroupParts(directory, gate, ledger, pods, generations, replicator);
+        nativeEngine = new NativeEngine(environment, parts, snapshotter, storageSnapshotter);
+        csiAddonsEngine = new CsiAddonsEngine(environment, parts);
         leaseRenewer = new VolumeLeaseRenewer(self, group, ports, gate, options);
     }
 
@@ -178,7 +176,11 @@ final class GroupAgent {
     private String apply(VolumeGroup volumeGroup) {
         ledger.update(ledger.get().applySpec(volumeGroup.spec()));
         pods.followHooks(volumeGroup.spec());
-        return engine.runNextAction(volumeGroup);
+        return engineOf(volumeGroup).runNextAction(volumeGroup);
+    }
+
+    private ReplicationEngine engineOf(VolumeGroup volumeGroup) {
+        return volumeGroup.spec().mover().csiAddons().isPresent() ? csiAddonsEngine : nativeEngine;
     }
 
     /** Returns true if this node may write in an epoch, and no newer spec ends that. */
@@ -248,6 +250,7 @@ final class GroupAgent {
         EpochLedger current = ledger.get();
         Optional<GenerationManifest> newest = generations.newest();
         Optional<String> denial = current.isWriter() ? gate.denialReason() : Optional.empty();
+        ReplicationEngine engine = desired.map(this::engineOf).orElse(nativeEngine);
         return new VolumeGroupStatus(
                 current.epochSeen(),
                 current.isWriter() && denial.isEmpty(),

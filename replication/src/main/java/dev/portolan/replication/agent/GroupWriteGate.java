@@ -40,6 +40,14 @@ final class GroupWriteGate {
         return fence.denialReason(clock.nanos().getAsLong(), clock.wall().instant(), writeMargin);
     }
 
+    /** Returns true if writes would be permitted once the volumes are ready for them. */
+    boolean holdsLease() {
+        WriteFence current = fence;
+        return current.withLedger(current.ledger().markAsWriter())
+                .denialReason(clock.nanos().getAsLong(), clock.wall().instant(), writeMargin)
+                .isEmpty();
+    }
+
     /** Returns the time for which writes stay permitted; not positive if they are denied. */
     Duration remainingLease() {
         return fence.remaining(clock.nanos().getAsLong(), clock.wall().instant())

@@ -5,6 +5,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.model.volume.VolumeGroupStatus;
+import dev.portolan.replication.csiaddons.StorageApi;
 
 import java.time.Instant;
 import java.util.List;
@@ -51,4 +52,7 @@ public interface MemberVolumeApi {
      * logged, because the content may fit anyway.
      */
     void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage);
+
+    /** Returns the objects through which the member's storage mirrors volumes. */
+    StorageApi storage();
 }

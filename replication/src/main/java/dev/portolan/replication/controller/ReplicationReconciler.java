@@ -13,6 +13,7 @@ import dev.portolan.replication.recovery.ReconcileTime;
 import dev.portolan.replication.recovery.RecoveryContext;
 import dev.portolan.replication.recovery.RecoveryDecider;
 import dev.portolan.replication.recovery.ReplicationEffect;
+import dev.portolan.replication.status.EngineStatus;
 import dev.portolan.replication.status.ProtectionStatusBuilder;
 import dev.portolan.replication.status.ProtectionStatusChange;
 import dev.portolan.replication.view.ApplicationView;
@@ -84,7 +85,9 @@ public final class ReplicationReconciler {
                     OperationDecider.failAll(
                             view.operations(), "NoPolicy", status.reason(), now.wall()));
         }
-        var context = new RecoveryContext(view, view.policy().get().spec(), term, now);
+        var context =
+                new RecoveryContext(
+                        view, EngineStatus.keepEngine(view.policy().get().spec(), view), term, now);
         Map<GroupName, WaitTimers> timersByGroup = new HashMap<>();
         List<ReplicationEffect> effects = new ArrayList<>();
         List<GroupDecision> decisions = new ArrayList<>();
@@ -102,10 +105,12 @@ public final class ReplicationReconciler {
         var change =
                 new ProtectionStatusChange(
                         before,
-                        RecoveryRecorder.record(
-                                context,
-                                ProtectionStatusBuilder.build(context, before, decisions),
-                                decisions));
+                        EngineStatus.update(
+                                RecoveryRecorder.record(
+                                        context,
+                                        ProtectionStatusBuilder.build(context, before, decisions),
+                                        decisions),
+                                context));
         Optional<Duration> lastStatusUpdate = state.lastStatusUpdate;
         if (isStatusUpdateDue(change, lastStatusUpdate, now)) {
             // The record of a move is stored before its grant, so that no crash can lose it.

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.MessageText;
+import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.DrillOptions;
 import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.Epoch;
@@ -89,6 +90,10 @@ public final class DrillDecider {
             ApplicationView view,
             Optional<Document> workload,
             Instant now) {
+        Optional<String> refusal = CsiAddons.refusal(view.application(), drill.spec().type());
+        if (refusal.isPresent()) {
+            return reject("UnsupportedEngine", refusal.get(), now);
+        }
         Epoch epoch = view.application().status().epoch();
         if (workload.isEmpty()
                 || view.grantedEpochs().size() < view.groups().size()

@@ -1,6 +1,7 @@
 package dev.portolan.replication.operation;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.volume.CsiAddons;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
@@ -69,6 +70,10 @@ final class OperationAdmission {
                     "StaleEpoch",
                     "expectedEpoch is %s, but the application is in epoch %s; check `portolan dr status` before you try again"
                             .formatted(spec.expectedEpoch().get(), status.epoch()));
+        }
+        Optional<String> refusal = CsiAddons.refusal(view.application(), spec.type());
+        if (refusal.isPresent()) {
+            return reject("UnsupportedEngine", refusal.get());
         }
         if (spec.type() == RecoveryOperation.Type.Failover && !spec.acceptDataLoss()) {
             return reject(

@@ -141,6 +141,13 @@ public final class ReplicationPlanner {
 
     /** Returns the reason why a member cannot hold a replica, apart from its failure domain. */
     public Optional<String> rejectionReason(Input input, MemberCluster member, Instant now) {
+        if (input.policy()
+                .csiAddons()
+                .filter(pair ->
+                        !pair.members().containsAll(List.of(input.primary(), member.name())))
+                .isPresent()) {
+            return Optional.of("is not the peer of " + input.primary() + " in csiAddons.members");
+        }
         boolean isCurrentReplica = input.current().contains(member.name());
         if (!member.isReady() && !(isCurrentReplica && isWithinGracePeriod(member, now))) {
             return Optional.of("is not ready");

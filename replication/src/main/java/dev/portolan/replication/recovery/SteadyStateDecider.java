@@ -8,6 +8,8 @@ import dev.portolan.model.volume.VolumeGroupStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Decides the next step of a volume group whose primary has been promoted: starts a failover or
@@ -75,7 +77,19 @@ final class SteadyStateDecider {
         return state.writable(
                 ProtectionPhase.Protecting,
                 shortfall.isEmpty()
-                        ? "waiting for a complete generation on " + replicas
+                        ? "waiting for a complete generation on " + replicas + agentMessages(state)
                         : shortfall);
+    }
+
+    private static String agentMessages(GroupState state) {
+        return new TreeMap<>(state.group().volumeGroups())
+                .entrySet().stream()
+                        .filter(entry -> !entry.getValue().status().message().isEmpty())
+                        .map(entry ->
+                                "; "
+                                        + entry.getKey()
+                                        + " reports: "
+                                        + entry.getValue().status().message())
+                        .collect(Collectors.joining());
     }
 }

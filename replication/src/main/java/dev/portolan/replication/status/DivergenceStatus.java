@@ -62,10 +62,17 @@ final class DivergenceStatus {
                                     .toList());
         }
         String message =
-                "%s kept unreplicated writes in copies of %d bytes; `portolan dr status` shows how to fetch or discard them"
+                "%s kept unreplicated writes in %s; `portolan dr status` shows how to fetch or discard them"
                         .formatted(
                                 found.stream().map(Divergence.Located::member).distinct().toList(),
-                                found.stream().mapToLong(Divergence.Located::bytes).sum());
+                                found.getFirst().isInClaims()
+                                        ? "the claims"
+                                        : "copies of %d bytes"
+                                                .formatted(
+                                                        found.stream()
+                                                                .mapToLong(
+                                                                        Divergence.Located::bytes)
+                                                                .sum()));
         return status.withDivergences(found)
                 .withConditions(
                         Condition.of(TYPE, true, "UnreplicatedWrites", message, now)

@@ -11,6 +11,7 @@ import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.agent.ClaimMounts;
 import dev.portolan.replication.agent.MemberVolumeApi;
+import dev.portolan.replication.csiaddons.StorageApi;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -128,6 +129,11 @@ public final class FakeVolumeMember implements MemberVolumeApi, ClaimMounts {
     public Optional<Bytes> claimSize(Namespace namespace, String claim) {
         requireReachable();
         return Optional.ofNullable(claimSizes.get(claim));
+    }
+
+    @Override
+    public StorageApi storage() {
+        throw new ReplicationException("this member's storage mirrors no volumes");
     }
 
     public Path createClaimDirectory(String claim) {

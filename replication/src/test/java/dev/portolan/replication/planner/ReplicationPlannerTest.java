@@ -205,7 +205,8 @@ class ReplicationPlannerTest {
                 Map.of(),
                 Retention.DEFAULT,
                 Optional.empty(),
-                SnapshotMethod.Auto);
+                SnapshotMethod.Auto,
+                Optional.empty());
     }
 
     /**

@@ -78,7 +78,8 @@ final class FencingFixture {
                         Map.of(),
                         Retention.DEFAULT,
                         Optional.empty(),
-                        SnapshotMethod.Auto));
+                        SnapshotMethod.Auto,
+                        Optional.empty()));
     }
 
     /**

@@ -54,6 +54,14 @@ spec:
                     daily: {type: integer, format: int32, minimum: 0, maximum: 1000, default: 0, description: The number of days in UTC whose last generation is kept.}
                 bandwidthLimit: {type: string, pattern: '^[1-9][0-9]{0,5}(Ki|Mi|Gi|M|G)$', description: "The bytes per second that each volume group may send to each copy, such as 50Mi. Unlimited if absent."}
                 snapshotMethod: {type: string, enum: [Auto, CSI, Freeze], default: Auto, description: "The way in which snapshots are taken. CSI uses the member's CSI snapshots, and falls back to Freeze, which reads the volumes of frozen pods. Auto is CSI if the member has them and the RPO is at least 3m."}
+                csiAddons:
+                  type: object
+                  description: "Selects the engine for storage that mirrors its own volumes, such as Ceph RBD. If absent, the volume agents copy the data."
+                  required: [members, volumeReplicationClass]
+                  properties:
+                    members: {type: array, minItems: 2, maxItems: 2, items: {$ref: dev.portolan.ClusterName}, description: The two members whose storage systems are each other's peers.}
+                    volumeReplicationClass: {type: string, maxLength: 128, description: The name of the VolumeReplicationClass in both members.}
+                    networkFenceClass: {type: string, maxLength: 128, description: "The name of the NetworkFenceClass in both members. If it is set, a failover cuts all nodes of the old primary off from the storage."}
                 storageClassMap:
                   type: object
                   description: The replacement for each storage class, in the members that lack it. The empty name stands for the default class.

@@ -82,6 +82,14 @@ spec:
                   type: object
                   description: The settings for storing and sending generations, from the ReplicationPolicy.
                   properties:
+                    csiAddons:
+                      type: object
+                      description: Present if the storage mirrors the volumes. A generation then only describes them.
+                      required: [members, volumeReplicationClass]
+                      properties:
+                        members: {type: array, minItems: 2, maxItems: 2, items: {$ref: dev.portolan.ClusterName}, description: The two members whose storage systems are each other's peers.}
+                        volumeReplicationClass: {type: string, maxLength: 128, description: The name of the VolumeReplicationClass in both members.}
+                        networkFenceClass: {type: string, maxLength: 128, description: "The name of the NetworkFenceClass in both members. If it is set, a failover cuts all nodes of the old primary off from the storage."}
                     retention:
                       type: object
                       description: The generations that each member keeps. One is kept if any of the rules selects it.

@@ -1,0 +1,330 @@
+package dev.portolan.daemon.federation;
+
+import static dev.portolan.daemon.federation.FakeMirroredStorage.SYNC_DURATION;
+import static dev.portolan.daemon.federation.FakeMirroredStorage.VOLUME;
+import static dev.portolan.daemon.federation.MirroredMember.CLAIM;
+import static dev.portolan.daemon.federation.MirroredMember.SHOP;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.daemon.federation.FakeMirroredStorage.Site;
+import dev.portolan.daemon.recovery.ProtectionReport;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.replication.csiaddons.StorageKind;
+import dev.portolan.replication.mover.PeerAuthority;
+import dev.portolan.simulator.SimulatedFleetSpec;
+
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Tests the csi-addons engine with a real control node, two real API servers and real volume
+ * agents. The storage is a {@link FakeMirroredStorage}; no CSI driver takes part.
+ */
+@Tag("slow")
+@Timeout(300)
+class CsiAddonsIT {
+    private static final int NETWORK_OCTET = 57;
+
+    private static final String POLICY =
+            """
+            {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
+            ---
+            apiVersion: portolan.dev/v1alpha1
+            kind: ReplicationPolicy
+            metadata: {name: mirrored}
+            spec:
+              rpo: 5900ms
+              fencing: {leaseTtl: 3s}
+              csiAddons: {members: [east, west], volumeReplicationClass: every-second, networkFenceClass: blocklist}
+            """;
+
+    private static final String APPLICATION =
+            """
+            apiVersion: portolan.dev/v1alpha1
+            kind: ProtectedApplication
+            metadata: {name: db}
+            spec:
+              policyRef: mirrored
+              preferredMember: east
+              workload: {apiVersion: apps/v1, kind: StatefulSet, name: db}
+            ---
+            apiVersion: portolan.dev/v1alpha1
+            kind: PlacementPolicy
+            metadata: {name: db}
+            spec:
+              resourceSelectors: [{apiVersion: apps/v1, kind: StatefulSet, name: db}]
+              replicas: {mode: Divide, division: Pack}
+            ---
+            apiVersion: apps/v1
+            kind: StatefulSet
+            metadata: {name: db}
+            spec:
+              serviceName: db
+              selector: {matchLabels: {app: db}}
+              template:
+                metadata: {labels: {app: db}}
+                spec: {containers: [{name: main, image: registry.example.org/db:1}]}
+              volumeClaimTemplates:
+                - metadata: {name: data}
+                  spec: {storageClassName: mirrored, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+            """;
+
+    private TestFederation federation;
+    private FakeMirroredStorage storage;
+
+    @Test
+    void drivesMirroredStorageThroughARelocationAndAFailover(@TempDir Path home) throws Exception {
+        PeerAuthority authority = PeerAuthority.create(Instant.now());
+        try (var east = new MirroredMember("east", "192.0.2.1/32", home, authority);
+                var west = new MirroredMember("west", "192.0.2.2/32", home, authority);
+                var started =
+                        TestFederation.start(
+                                SimulatedFleetSpec.demo().first(1).onFreePorts(NETWORK_OCTET), 1)) {
+            federation = started;
+            join(east, west);
+            try (var fake = new FakeMirroredStorage(east, west)) {
+                storage = fake;
+                protectsOnceBothMembersHaveCsiAddons(east, west);
+                reportsTheAgeOfTheCopyAndKeepsItsEngine();
+                refuses("Drill", "target: west");
+                refuses("Restore", "acceptDataLoss: true, restore: {generation: 1}");
+                resumesAfterACancelledMove(fake.first, fake.second);
+                relocatesWithoutLoss(fake.second);
+                failsOverOnceTheFenceHolds(fake.second, fake.first);
+                resyncsTheOldPrimaryOnlyAfterADiscard(fake.second, fake.first);
+            }
+            assertThat(storage.violations).isEmpty();
+        }
+    }
+
+    private void join(MirroredMember... members) throws IOException {
+        for (MirroredMember member : members) {
+            member.join();
+            federation.apply(Namespace.NONE, manifestsOf(member));
+        }
+        await().atMost(Duration.ofSeconds(60))
+                .until(() ->
+                        federation.members().stream()
+                                .allMatch(each ->
+                                        each.isReady() && !each.status().storage().isEmpty()));
+    }
+
+    private static String manifestsOf(MirroredMember member) throws IOException {
+        return """
+        apiVersion: v1
+        kind: Secret
+        metadata: {name: %1$s, namespace: portolan-system}
+        stringData:
+          kubeconfig: |
+        %2$s
+        ---
+        apiVersion: portolan.dev/v1alpha1
+        kind: MemberCluster
+        metadata: {name: %1$s}
+        spec:
+          region: %1$s
+          credentialsRef: {namespace: portolan-system, name: %1$s}
+        """
+                .formatted(member.name, member.kubeconfig().indent(4));
+    }
+
+    private void protectsOnceBothMembersHaveCsiAddons(MirroredMember... members)
+            throws IOException {
+        federation.apply(Namespace.NONE, POLICY);
+        federation.apply(SHOP, APPLICATION);
+        for (MirroredMember member : members) {
+            awaitReason(member.name + " has no VolumeReplicationClass every-second");
+            member.installCsiAddons();
+        }
+        awaitProtectedOn(storage.first);
+        assertThat(volumeIn(storage.first).text("spec", "persistentVolumeReclaimPolicy"))
+                .isEqualTo("Retain");
+    }
+
+    private void reportsTheAgeOfTheCopyAndKeepsItsEngine() {
+        storage.mirrors = false;
+        patch(
+                ResourceType.REPLICATION_POLICIES,
+                Namespace.NONE,
+                "mirrored",
+                "{\"spec\": {\"csiAddons\": null}}");
+        eventually(() -> {
+            assertThat(status().replicas().getFirst().cutTime())
+                    .contains(storage.first.lastSync.minus(SYNC_DURATION));
+            assertThat(status().conditions())
+                    .extracting(Condition::reason)
+                    .contains("EngineChanged");
+        });
+        storage.mirrors = true;
+        federation.apply(Namespace.NONE, POLICY);
+    }
+
+    private void refuses(String type, String fields) {
+        String operation = request(type, fields);
+        eventually(() ->
+                assertThat(
+                                RecoveryOperation.read(
+                                                federation.client().find(operation).orElseThrow())
+                                        .status()
+                                        .reason())
+                        .isEqualTo("UnsupportedEngine"));
+    }
+
+    private void resumesAfterACancelledMove(Site primary, Site target) {
+        storage.mirrors = false;
+        String operation = request("Relocate", "target: " + target.member.name);
+        eventually(() -> assertThat(primary.isPrimary).isFalse());
+
+        ControlClient.require(federation.client().send("DELETE", operation, "", ""), operation);
+        eventually(() -> assertThat(status().epoch().value()).isEqualTo(2));
+        storage.mirrors = true;
+        awaitProtectedOn(primary);
+    }
+
+    private void relocatesWithoutLoss(Site to) {
+        request("Relocate", "target: " + to.member.name);
+        awaitProtectedOn(to);
+
+        assertThat(status().lastRecovery().orElseThrow().lostAfter()).isEmpty();
+        assertThat(
+                        to.member.find(
+                                StorageKind.NetworkFence,
+                                Namespace.NONE,
+                                "portolan-east-blocklist"))
+                .isEmpty();
+        assertThat(volumeIn(to).at("spec", "csi"))
+                .isEqualTo(
+                        Document.parse(
+                                        """
+                                        {"driver": "mirror.example.org", "volumeHandle": "image-1",
+                                         "volumeAttributes": {"pool": "fast"},
+                                         "nodeStageSecretRef": {"name": "key-of-west", "namespace": "storage"}}
+                                        """)
+                                .node());
+    }
+
+    private void failsOverOnceTheFenceHolds(Site from, Site to) {
+        storage.fencingWorks = false;
+        from.isDown = true;
+        from.member.stopAgent();
+        request("Failover", "acceptDataLoss: true, target: " + to.member.name);
+
+        awaitReason("waiting for NetworkFence portolan-west-blocklist: no monitor responds");
+        storage.fencingWorks = true;
+        eventually(() -> assertThat(status().primary()).contains(new ClusterName(to.member.name)));
+
+        Instant lostAfter = status().lastRecovery().orElseThrow().lostAfter().orElseThrow();
+        assertThat(from.writes.stream().filter(write -> !to.writes.contains(write)))
+                .isNotEmpty()
+                .allSatisfy(lost ->
+                        assertThat(Instant.parse(lost.substring(lost.indexOf(' ') + 1)))
+                                .isAfter(lostAfter));
+    }
+
+    private void resyncsTheOldPrimaryOnlyAfterADiscard(Site old, Site primary) {
+        List<String> unreplicated = old.writes;
+        assertThat(old.isFenced).isTrue();
+        old.isDown = false;
+        old.member.startAgent();
+
+        awaitReason("until you run `portolan dr discard`");
+        eventually(() -> assertThat(old.isFenced).isFalse());
+        assertThat(old.isPrimary).isFalse();
+        assertThat(old.writes).isEqualTo(unreplicated);
+        assertThat(status().replicas().getFirst().verified()).isFalse();
+        assertThat(status().divergences())
+                .singleElement()
+                .extracting(ProtectionReport::describe)
+                .asString()
+                .startsWith("west kept them from epoch 3 in its claims");
+
+        storage.mayResync = true;
+        patch(
+                ResourceType.PROTECTED_APPLICATIONS,
+                SHOP,
+                "db",
+                "{\"spec\": {\"discardDivergences\": [3]}}");
+        awaitProtectedOn(primary);
+        assertThat(status().divergences()).isEmpty();
+        assertThat(old.writes).doesNotContain(unreplicated.getLast());
+        assertThat(
+                        old.member
+                                .find(StorageKind.VolumeReplication, SHOP, CLAIM)
+                                .map(replication -> replication.text("spec", "autoResync")))
+                .contains("false");
+    }
+
+    /** Creates a RecoveryOperation, and returns its path. */
+    private String request(String type, String fields) {
+        String name = type.toLowerCase(Locale.ROOT);
+        federation.apply(
+                SHOP,
+                """
+                apiVersion: portolan.dev/v1alpha1
+                kind: RecoveryOperation
+                metadata: {name: %s}
+                spec: {application: db, type: %s, %s}
+                """
+                        .formatted(name, type, fields));
+        return TestFederation.portolanPath(ResourceType.RECOVERY_OPERATIONS, SHOP, name);
+    }
+
+    private void awaitProtectedOn(Site site) {
+        eventually(() -> {
+            ProtectedApplication.Status status = status();
+            assertThat(status.phase()).as(status.reason()).isEqualTo("Protected");
+            assertThat(status.primary())
+                    .as(status.reason())
+                    .isEqualTo(Optional.of(new ClusterName(site.member.name)));
+            assertThat(site.writes).anyMatch(write -> write.startsWith(site.member.name));
+            assertThat(site.member.hasPod).isTrue();
+        });
+    }
+
+    private void awaitReason(String text) {
+        eventually(() -> assertThat(status().reason()).contains(text));
+    }
+
+    private void eventually(ThrowingRunnable assertion) {
+        await().atMost(Duration.ofSeconds(30))
+                .failFast(() -> assertThat(storage.violations).isEmpty())
+                .untilAsserted(assertion);
+    }
+
+    private static Document volumeIn(Site site) {
+        return site.member.find(StorageKind.PersistentVolume, Namespace.NONE, VOLUME).orElseThrow();
+    }
+
+    private ProtectedApplication.Status status() {
+        String path = TestFederation.portolanPath(ResourceType.PROTECTED_APPLICATIONS, SHOP, "db");
+        return ProtectedApplication.read(federation.client().find(path).orElseThrow()).status();
+    }
+
+    private void patch(ResourceType type, Namespace namespace, String name, String json) {
+        String path = TestFederation.portolanPath(type, namespace, name);
+        ControlClient.require(
+                federation.client().send("PATCH", path, "application/merge-patch+json", json),
+                path);
+    }
+}

@@ -1,0 +1,51 @@
+package dev.portolan.replication.csiaddons;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Locale;
+
+/** The kinds of objects that the {@link StorageApi} reads and writes. */
+public enum StorageKind {
+    PersistentVolume("", "v1"),
+    PersistentVolumeClaim("", "v1"),
+    StorageClass("storage.k8s.io", "v1"),
+    VolumeAttachment("storage.k8s.io", "v1"),
+    VolumeReplication("replication.storage.openshift.io", "v1alpha1"),
+    VolumeReplicationClass("replication.storage.openshift.io", "v1alpha1"),
+    NetworkFence("csiaddons.openshift.io", "v1alpha1"),
+    NetworkFenceClass("csiaddons.openshift.io", "v1alpha1"),
+    CSIAddonsNode("csiaddons.openshift.io", "v1alpha1");
+
+    private final String group;
+    private final String version;
+
+    StorageKind(String group, String version) {
+        this.group = group;
+        this.version = version;
+    }
+
+    public ResourceType type() {
+        String singular = name().toLowerCase(Locale.ROOT);
+        return new ResourceType(group, singular + (singular.endsWith("s") ? "es" : "s"));
+    }
+
+    public String version() {
+        return version;
+    }
+
+    /** Returns an object of this kind that has only a name. */
+    Document named(Namespace namespace, String name) {
+        ObjectNode root = Json.mapper().createObjectNode();
+        root.put("apiVersion", group.isEmpty() ? version : group + "/" + version);
+        root.put("kind", name()).putObject("metadata").put("name", name);
+        if (!namespace.isNone()) {
+            root.withObject("/metadata").put("namespace", namespace.name());
+        }
+        return Document.wrap(root);
+    }
+}

@@ -1,0 +1,65 @@
+package dev.portolan.replication.csiaddons;
+
+import static dev.portolan.replication.csiaddons.StorageKind.NetworkFence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.volume.GroupName;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+class NetworkFencesTest {
+    private final FakeStorageApi api = new FakeStorageApi();
+    private final NetworkFences cart = new NetworkFences(api, GroupName.parse("shop/cart/data"));
+    private final NetworkFences db = new NetworkFences(api, GroupName.parse("shop/db/data"));
+
+    @BeforeEach
+    void fenceForTheCart() {
+        assertThat(holds(cart, "10.0.0.1/32")).isFalse();
+        succeed();
+        assertThat(holds(cart, "10.0.0.1/32")).isTrue();
+    }
+
+    @Test
+    void theLastGroupLiftsTheFence() {
+        assertThat(holds(db, "10.0.0.1/32")).isTrue();
+
+        cart.release();
+        assertThat(fence().text("spec", "fenceState")).isEqualTo("Fenced");
+        db.release();
+        assertThat(fence().text("spec", "fenceState")).isEqualTo("Unfenced");
+    }
+
+    @Test
+    void theSuccessOfUnfencingDoesNotCountForTheNextFence() {
+        cart.release();
+        succeed();
+
+        assertThat(holds(db, "10.0.0.1/32")).isFalse();
+    }
+
+    @Test
+    void aFurtherAddressNeedsAnotherSuccess() {
+        assertThat(holds(db, "10.0.0.2/32")).isFalse();
+        assertThat(fence().items("spec", "cidrs")).hasSize(2);
+    }
+
+    private static boolean holds(NetworkFences fences, String cidr) {
+        return fences.hold(new ClusterName("fra"), List.of(cidr), "ceph").isEmpty();
+    }
+
+    private void succeed() {
+        api.saveStatus(
+                NetworkFence,
+                fence().edit(root -> root.putObject("status").put("result", "Succeeded")));
+    }
+
+    private Document fence() {
+        return api.require(NetworkFence, "portolan-fra-ceph");
+    }
+}

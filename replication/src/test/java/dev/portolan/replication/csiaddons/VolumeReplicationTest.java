@@ -1,0 +1,43 @@
+package dev.portolan.replication.csiaddons;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.volume.GroupName;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Instant;
+
+class VolumeReplicationTest {
+    @ParameterizedTest
+    @CsvSource({"Primary, 3, true", "Primary, 2, false", "Secondary, 3, false"})
+    void onlyAReportOnTheCurrentGenerationCounts(String state, int observed, boolean isPrimary) {
+        String status = "'state': '%s', 'observedGeneration': %d".formatted(state, observed);
+
+        assertThat(withStatus(status).isPrimary()).isEqualTo(isPrimary);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0s, 12:00:00", "1h2m3.5s, 10:57:56.5", "2m0s, 11:58:00", "250ms, 11:59:59"})
+    void theCopyIsAsOldAsTheStartOfTheLastSync(String duration, String time) {
+        String status =
+                "'lastSyncTime': '2026-01-01T12:00:00Z', 'lastSyncDuration': '" + duration + "'";
+
+        assertThat(withStatus(status).copyTime())
+                .contains(Instant.parse("2026-01-01T" + time + "Z"));
+    }
+
+    private static VolumeReplication withStatus(String status) {
+        var api = new FakeStorageApi();
+        api.put(
+                StorageKind.VolumeReplication,
+                "data",
+                """
+                'metadata': {'generation': 3}, 'status': {%s},
+                'spec': {'dataSource': {'kind': 'PersistentVolumeClaim', 'name': 'data'}}
+                """
+                        .formatted(status));
+        return VolumeReplication.read(api, GroupName.parse("shop/db/data"), "data", "class");
+    }
+}
