@@ -208,7 +208,6 @@ final class ProtectedPostgres implements AutoCloseable {
     }
 
     private void awaitDnsName() {
-        String address = onPrimary().field(POD, "{.status.podIP}");
         String query =
                 "PGCONNECT_TIMEOUT=2 psql -Atc 'select inet_server_addr()' -h postgres.%s.svc.clusterset.local"
                         .formatted(namespace.name());
@@ -217,7 +216,7 @@ final class ProtectedPostgres implements AutoCloseable {
             if (!member.equals(former)) {
                 eventually(() ->
                         assertThat(namespace.member(member).exec("pod/client", query))
-                                .isEqualTo(address));
+                                .isEqualTo(onPrimary().field(POD, "{.status.podIP}")));
             }
         }
     }
