@@ -13,6 +13,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.simulator.SimulatedFleetSpec;
 import dev.portolan.simulator.journal.PodJournalWriter;
 
@@ -41,7 +42,7 @@ class DrCommandIT {
             apiVersion: portolan.dev/v1alpha1
             kind: ReplicationPolicy
             metadata: {name: manual}
-            spec: {rpo: 5s, spreadBy: cluster, fencing: {leaseTtl: 4s}}
+            spec: {rpo: 5s, spreadBy: cluster, fencing: {leaseTtl: 4s}, retention: {latest: 50}}
             """;
 
     private static final String APPLICATION =
@@ -172,6 +173,35 @@ class DrCommandIT {
             dr(federation, 0, "discard", "db", "--yes");
             await().atMost(TIMEOUT).until(() -> status(federation, "db").divergences().isEmpty());
             assertThat(Path.of(kept.path())).doesNotExist();
+
+            awaitProtected(federation, "cart", away);
+            RestorePoint point =
+                    status(federation, "cart").restorePoints().get("default").getFirst();
+            assertThat(dr(federation, 0, "restore", "cart", "--list").out())
+                    .contains(point.time().toString());
+            assertThat(
+                            dr(
+                                            federation,
+                                            1,
+                                            "restore",
+                                            "cart",
+                                            "--as-of",
+                                            "2001-01-01T00:00:00+01:00")
+                                    .err())
+                    .contains("retains no generation at or before 2000-12-31T23:00:00Z");
+            assertThat(
+                            dr(
+                                            federation,
+                                            0,
+                                            "restore",
+                                            "cart",
+                                            "--generation",
+                                            point.generation().toString(),
+                                            "--yes")
+                                    .out())
+                    .containsSubsequence(
+                            "loses all writes acknowledged after " + point.time(),
+                            "Completed: restore on " + away);
 
             String namespace = "/api/v1/namespaces/shop";
             ControlClient.require(federation.client().send("DELETE", namespace, "", ""), "delete");

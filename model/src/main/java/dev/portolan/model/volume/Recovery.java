@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * One move of a protected application's primary to another member, with the bounds of the data that
- * it lost. Planned moves have no loss fields.
+ * it lost. Planned moves have no loss fields. A restore is a move of the primary to itself.
  *
  * @param epoch the fencing epoch of the new primary
  * @param generation the snapshot from which the new primary starts

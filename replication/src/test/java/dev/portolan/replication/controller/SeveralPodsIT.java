@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.volume.Recovery;
+import dev.portolan.model.volume.RecoveryOperation;
+import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
@@ -16,6 +19,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -89,6 +94,39 @@ class SeveralPodsIT {
             await().atMost(TIMEOUT).until(() -> hasCopies(federation, "lon", 3));
             assertThat(federation.member("lon").listGroups())
                     .allMatch(group -> group.spec().role() == VolumeGroup.Role.Primary);
+        }
+    }
+
+    @Test
+    void aRestoreRollsBackEveryPodInOneStep() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protectThreePods(federation);
+            federation.editPolicy(spec -> spec.withObject("/retention").put("latest", 100));
+            Instant beforeMistake = federation.now();
+            for (String claim : CLAIMS) {
+                Files.writeString(
+                        federation.member("fra").createClaimDirectory(claim).resolve("name"),
+                        "mistake");
+            }
+
+            federation.request(
+                    "back",
+                    "'type': 'Restore', 'acceptDataLoss': true, 'restore': {'asOf': '"
+                            + beforeMistake
+                            + "'}");
+
+            await().atMost(TIMEOUT).until(() -> federation.operation("back").hasEnded());
+            RecoveryOperation.Status restore = federation.operation("back");
+            assertThat(restore.restorePoints()).as("%s", restore).hasSize(CLAIMS.size());
+            assertThat(restore.recovery().flatMap(Recovery::lostAfter))
+                    .isEqualTo(
+                            restore.restorePoints().values().stream()
+                                    .map(RestorePoint::time)
+                                    .min(Comparator.naturalOrder()));
+            for (String claim : CLAIMS) {
+                assertThat(federation.member("fra").createClaimDirectory(claim).resolve("name"))
+                        .hasContent(claim);
+            }
         }
     }
 
