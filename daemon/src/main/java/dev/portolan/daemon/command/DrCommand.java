@@ -10,7 +10,6 @@ import dev.portolan.daemon.recovery.RecoveryRun;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.DrillOptions;
-import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 
@@ -211,19 +210,19 @@ public final class DrCommand {
         UserKubeconfig config = server.kubeconfig();
         try (ControlClient control = new ControlClient(config)) {
             var client = new RecoveryClient(control);
-            Map<ProtectedApplication, List<Epoch>> discards = new LinkedHashMap<>();
+            Map<ProtectedApplication, List<Divergence.Id>> discards = new LinkedHashMap<>();
             for (ProtectedApplication application : selection.require(client, config)) {
                 for (Divergence.Located kept : application.status().divergences()) {
                     // An earlier request stays in the spec until its member has carried it out.
                     if (epoch.map(chosen -> chosen == kept.epoch().value()).orElse(true)
-                            || application.spec().discardDivergences().contains(kept.epoch())) {
+                            || application.spec().discard().contains(kept.id())) {
                         print(
                                 out(),
                                 application.qualifiedName()
                                         + ": "
                                         + ProtectionReport.describe(kept));
                         discards.computeIfAbsent(application, _ -> new ArrayList<>())
-                                .add(kept.epoch());
+                                .add(kept.id());
                     }
                 }
             }

@@ -6,7 +6,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.simulator.journal.JournalCheck;
 import dev.portolan.simulator.journal.JournalLine;
 
@@ -338,7 +338,7 @@ final class OutageStory {
                 .collect(Collectors.joining("\n"));
     }
 
-    private static String describeReplica(ProtectedApplication.Replica replica) {
+    private static String describeReplica(ReplicaStatus replica) {
         return "replica in "
                 + replica.member()
                 + ": generation "

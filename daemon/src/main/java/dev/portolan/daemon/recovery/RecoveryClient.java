@@ -10,7 +10,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.volume.Epoch;
+import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.RecoveryOperation;
 
@@ -76,9 +76,9 @@ public final class RecoveryClient {
     }
 
     /** Asks the members to delete the unreplicated writes of these epochs. */
-    public void discard(ProtectedApplication application, List<Epoch> epochs) {
+    public void discard(ProtectedApplication application, List<Divergence.Id> divergences) {
         ObjectNode patch = Json.mapper().createObjectNode();
-        patch.putObject("spec").set("discardDivergences", Json.array(epochs));
+        patch.putObject("spec").set("discard", Json.array(divergences));
         ControlClient.require(
                 control.send(
                         "PATCH",

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.model.volume.ReplicationPolicy;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -135,7 +136,7 @@ public final class RecoveryMetrics implements AutoCloseable {
                         application.name());
         List<Sample> samples = new ArrayList<>();
         samples.add(new Sample(Metric.PROTECTED, tags, status.phase().equals("Protected") ? 1 : 0));
-        for (ProtectedApplication.Replica replica : status.replicas()) {
+        for (ReplicaStatus replica : status.replicas()) {
             replica.cutTime()
                     .ifPresent(time ->
                             samples.add(

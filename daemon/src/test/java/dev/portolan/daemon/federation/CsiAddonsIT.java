@@ -264,7 +264,7 @@ class CsiAddonsIT {
                 ResourceType.PROTECTED_APPLICATIONS,
                 SHOP,
                 "db",
-                "{\"spec\": {\"discardDivergences\": [3]}}");
+                "{\"spec\": {\"discard\": [{\"group\": \"default\", \"epoch\": 3}]}}");
         awaitProtectedOn(primary);
         assertThat(status().divergences()).isEmpty();
         assertThat(old.writes).doesNotContain(unreplicated.getLast());

@@ -19,6 +19,9 @@ public record Divergence(Epoch epoch, long bytes, String path) {
         return new Divergence(epoch, 0, IN_CLAIMS);
     }
 
+    /** The name of a divergence within its application. Each volume group counts its own epochs. */
+    public record Id(String group, Epoch epoch) {}
+
     /**
      * A divergence and its location in the federation.
      *
@@ -29,6 +32,10 @@ public record Divergence(Epoch epoch, long bytes, String path) {
             ClusterName member, String group, String node, Epoch epoch, long bytes, String path) {
         public Located {
             node = node == null ? "" : node;
+        }
+
+        public Id id() {
+            return new Id(group, epoch);
         }
 
         /** Returns true if the writes are in the member's claims, and not in a directory. */

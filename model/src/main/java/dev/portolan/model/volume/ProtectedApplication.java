@@ -11,7 +11,6 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.workload.WorkloadRef;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +28,9 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     /** Bounds the load: each group costs one request to every member in every reconciliation. */
     private static final int MAX_GROUPS = 16;
 
+    /** Bounds the instances of the groups, of which each pod of a StatefulSet has its own. */
+    private static final int MAX_GROUP_INSTANCES = 32;
+
     private static final int MAX_SPEC_BYTES = 16 * 1024;
 
     /**
@@ -41,7 +43,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
      * @param priority the rank in a recovery of several applications; higher values move first
      * @param dependsOn the applications in this namespace that such a recovery moves before this
      *     one
-     * @param discardDivergences the epochs whose unreplicated writes the members delete
+     * @param discard the unreplicated writes that the members delete
      */
     public record Spec(
             String policyRef,
@@ -51,7 +53,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             Optional<ClusterName> preferredMember,
             int priority,
             List<String> dependsOn,
-            List<Epoch> discardDivergences) {
+            List<Divergence.Id> discard) {
         public Spec {
             groups =
                     groups == null || groups.isEmpty()
@@ -60,7 +62,12 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             preferredMember = preferredMember == null ? Optional.empty() : preferredMember;
             hooks = hooks == null ? Optional.empty() : hooks;
             dependsOn = Json.listOrEmpty(dependsOn);
-            discardDivergences = Json.listOrEmpty(discardDivergences);
+            discard = Json.listOrEmpty(discard);
+            if (hooks.isPresent() && groups.size() > 1) {
+                // One group's `after` could unlock the pod before another group's snapshot.
+                throw new IllegalArgumentException(
+                        "hooks cannot be combined with several groups; declare at most one");
+            }
         }
     }
 
@@ -101,7 +108,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
             Epoch epoch,
             String phase,
             String reason,
-            List<Replica> replicas,
+            List<ReplicaStatus> replicas,
             List<Condition> conditions,
             Optional<ClusterName> target,
             Optional<Recovery> recovery,
@@ -218,7 +225,7 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                     restorePoints);
         }
 
-        public Status withReplicas(List<Replica> newReplicas) {
+        public Status withReplicas(List<ReplicaStatus> newReplicas) {
             return new Status(
                     primary,
                     epoch,
@@ -288,39 +295,6 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     }
 
     /**
-     * The state of the volumes' copy in one member.
-     *
-     * @param generation the number of its latest complete snapshot
-     * @param cutTime the time at which the primary took that snapshot
-     * @param verified whether its content was checked against the primary's digest
-     */
-    public record Replica(
-            ClusterName member,
-            Generation generation,
-            Optional<Instant> cutTime,
-            Optional<Long> lagSeconds,
-            boolean verified,
-            SnapshotConsistency consistency) {
-        public Replica {
-            generation = generation == null ? Generation.NONE : generation;
-            cutTime = cutTime == null ? Optional.empty() : cutTime;
-            lagSeconds = lagSeconds == null ? Optional.empty() : lagSeconds;
-            consistency = consistency == null ? SnapshotConsistency.Crash : consistency;
-        }
-
-        /** Returns the state of a member whose copy is not described further. */
-        public static Replica withoutSnapshot(ClusterName member, boolean verified) {
-            return new Replica(
-                    member,
-                    Generation.NONE,
-                    Optional.empty(),
-                    Optional.empty(),
-                    verified,
-                    SnapshotConsistency.Crash);
-        }
-    }
-
-    /**
      * Decodes a ProtectedApplication object.
      *
      * @throws dev.portolan.model.resource.DocumentException if a field is invalid
@@ -365,8 +339,8 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                         status.replicas().stream()
                                 .filter(replica ->
                                         replica.verified() && ready.test(replica.member()))
-                                .max(Comparator.comparing(Replica::generation))
-                                .map(Replica::member));
+                                .max(Comparator.comparing(ReplicaStatus::generation))
+                                .map(ReplicaStatus::member));
     }
 
     /** Explains why {@link #defaultTarget} is empty. */
@@ -384,6 +358,11 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
                         ResourceType.groupOf(workload.apiVersion()),
                         workload.kind().toLowerCase(Locale.ROOT) + "s");
         return new ResourceKey(type, namespace, workload.name());
+    }
+
+    /** Returns the number of a StatefulSet's pods that can be protected. */
+    public int maxPods() {
+        return MAX_GROUP_INSTANCES / spec.groups().size();
     }
 
     public GroupName groupName(Group group) {

@@ -29,6 +29,7 @@ final class VolumeRollback {
     private final LocalGenerations generations;
     private final GroupPods pods;
     private volatile Generation prepared = Generation.NONE;
+    private volatile Generation withOtherClaims = Generation.NONE;
 
     VolumeRollback(
             AgentPorts ports, DurableLedger ledger, LocalGenerations generations, GroupPods pods) {
@@ -40,7 +41,7 @@ final class VolumeRollback {
 
     /**
      * Verifies the generation while the application still runs. A damaged one is quarantined, and
-     * so leaves the report.
+     * so leaves the report, as does one that has other claims than the group.
      */
     void prepare(VolumeGroup.Spec spec) {
         Optional<Generation> wanted = generationOf(spec, Rollback.Stage.Prepare);
@@ -54,7 +55,10 @@ final class VolumeRollback {
         if (manifest.isEmpty()) {
             prepared = Generation.NONE;
         } else if (!prepared.equals(wanted.orElseThrow()) && generations.isIntact(manifest.get())) {
-            prepared = wanted.orElseThrow();
+            boolean fits =
+                    generations.store().claims(manifest.get()).equals(Set.copyOf(spec.claims()));
+            prepared = fits ? wanted.orElseThrow() : Generation.NONE;
+            withOtherClaims = fits ? Generation.NONE : wanted.orElseThrow();
         }
     }
 
@@ -104,6 +108,7 @@ final class VolumeRollback {
     RestorePoint.Report report(Optional<Rollback> rollback) {
         List<RestorePoint> all =
                 generations.store().all().stream()
+                        .filter(manifest -> !manifest.id().number().equals(withOtherClaims))
                         .map(manifest ->
                                 new RestorePoint(manifest.id().number(), manifest.snapshotTime()))
                         .toList();

@@ -169,8 +169,12 @@ final class ProtectionFinalizer {
      * Ends the protection of the groups whose pods a scale-down has removed. Returns false if a
      * grant has changed meanwhile.
      */
-    boolean releaseSurplus(StoredObject stored, List<GroupView> surplus, Term term) {
+    boolean releaseSurplus(
+            StoredObject stored, ApplicationView view, List<GroupView> surplus, Term term) {
         for (GroupView group : surplus) {
+            if (!isDeleted(stored) && ReleaseCheck.awaitsRestore(view, group)) {
+                return true;
+            }
             if (group.grant().isPresent()) {
                 Grant grant = group.grant().get();
                 if (!releaseGrant(grant, "the workload was scaled down", term)) {

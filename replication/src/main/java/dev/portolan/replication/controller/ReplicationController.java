@@ -223,7 +223,7 @@ public final class ReplicationController implements AutoCloseable {
             ApplicationViewReader.Result read =
                     reader.read(ProtectedApplication.readWithinLimits(stored.content()));
             ApplicationView view = read.view();
-            if (!finalizer.releaseSurplus(stored, read.surplus(), term)
+            if (!finalizer.releaseSurplus(stored, view, read.surplus(), term)
                     || !finalizer.prepare(stored, view, term, clock.instant())) {
                 return;
             }

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -271,6 +272,15 @@ public final class GenerationStore {
         } catch (IOException e) {
             throw new ReplicationException(
                     "cannot quarantine " + manifest.id() + " of " + group, e);
+        }
+    }
+
+    /** Returns the names of the claims in a generation. */
+    public Set<String> claims(GenerationManifest manifest) {
+        try (ManifestReader entries = ManifestReader.open(manifestFile(manifest))) {
+            return VolumeRestorer.claims(entries);
+        } catch (IOException e) {
+            throw new ReplicationException("cannot read " + manifest.id() + " of " + group, e);
         }
     }
 

@@ -17,8 +17,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Durably writes a generation's entries into a file system. All access is by descriptor, so no
@@ -38,6 +40,16 @@ final class VolumeRestorer implements AutoCloseable {
 
     VolumeRestorer(PageReader pages) {
         this.pages = pages;
+    }
+
+    static Set<String> claims(ManifestReader manifest) throws IOException {
+        Set<String> claims = new HashSet<>();
+        while (manifest.next()) {
+            if (manifest.path().depth() == 0) {
+                claims.add(manifest.path().names().getFirst());
+            }
+        }
+        return claims;
     }
 
     /** Checks that every volume of a generation has a place among the volumes, by claim name. */

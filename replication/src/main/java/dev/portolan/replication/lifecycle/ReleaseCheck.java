@@ -2,6 +2,7 @@ package dev.portolan.replication.lifecycle;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.EpochStore.Grant;
+import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.view.ApplicationView;
@@ -54,6 +55,22 @@ public final class ReleaseCheck {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns true if the application's primary has yet to restore a group whose pod a scale-down
+     * has removed. The group stays, so that a returning pod does not start on a partial volume.
+     */
+    public static boolean awaitsRestore(ApplicationView view, GroupView surplus) {
+        return surplus.grant()
+                .filter(grant ->
+                        view.isGrantedTo(grant.primary()) && !grant.floor().equals(Generation.NONE))
+                .filter(grant ->
+                        Optional.ofNullable(surplus.volumeGroups().get(grant.primary()))
+                                .filter(primary ->
+                                        primary.status().host().writer().equals(grant.epoch()))
+                                .isEmpty())
+                .isPresent();
     }
 
     private static boolean isMoving(ApplicationView view, GroupView group, ClusterName primary) {

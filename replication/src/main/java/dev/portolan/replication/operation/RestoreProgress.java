@@ -72,7 +72,7 @@ final class RestoreProgress {
             return status.failed(
                     "Aborted",
                     "the restore was interrupted, and may be undone; check the data before you run"
-                        + " it again: "
+                            + " it again: "
                             + OperationDecider.grantReasons(decisions),
                     now);
         }
@@ -101,7 +101,7 @@ final class RestoreProgress {
                 ? status.running(
                         "Replicating",
                         "the application is starting; waiting until a replica holds the restored"
-                            + " volumes",
+                                + " volumes",
                         now)
                 : status.succeeded(
                         recovery.get().describe()
@@ -132,7 +132,7 @@ final class RestoreProgress {
             if (volumeGroup != null && !volumeGroup.status().retained().holds(chosen)) {
                 return status.failed(
                         "RestorePointLost",
-                        "generation %s of group %s is damaged, or retention has deleted it; choose another restore point"
+                        "generation %s of group %s is damaged, has other claims than the workload, or was deleted by retention; choose another restore point"
                                 .formatted(chosen, group.name().group()),
                         now);
             }

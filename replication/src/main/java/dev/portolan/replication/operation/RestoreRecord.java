@@ -53,7 +53,16 @@ final class RestoreRecord {
                                         grant.primary(),
                                         record.startTime())
                                 .granted(grant.primary(), grant.epoch(), point(grant).generation())
-                                .rolledBack(point(grant).time())
+                                // Another group may have fallen back to an even older generation.
+                                .rolledBack(
+                                        record.lostAfter()
+                                                .filter(time ->
+                                                        record.type()
+                                                                        == RecoveryOperation.Type
+                                                                                .Failover
+                                                                && time.isBefore(
+                                                                        point(grant).time()))
+                                                .orElse(point(grant).time()))
                                 .fencedAt(record.lostUntil().orElse(now))
                                 .completedAt(now));
     }

@@ -81,9 +81,9 @@ public final class FallbackDecider {
                     damage
                             + (state.context().view().groups().size() == 1
                                     ? ", and no ready member holds another; bring back a member"
-                                          + " that has a copy"
+                                            + " that has a copy"
                                     : ", which holds no other; move the application with `portolan"
-                                          + " dr failover --to MEMBER`"));
+                                            + " dr failover --to MEMBER`"));
         }
         ClusterName member = best.get().getKey();
         VolumeGroupStatus copy = best.get().getValue().status();
@@ -111,6 +111,18 @@ public final class FallbackDecider {
                     GrantCause.RETURN.formatReason(damage + "; " + choice + ", its final snapshot"),
                     ProtectionPhase.FailingBack);
         }
+        Optional<ClusterName> source = readySourceOfPlannedMove(state);
+        if (source.isPresent()) {
+            return waiting(
+                    state,
+                    "%s; %s still has all writes; to return there, run: portolan dr failover %s -n %s --to %s"
+                            .formatted(
+                                    damage,
+                                    source.get(),
+                                    grant.group().application(),
+                                    grant.group().namespace(),
+                                    source.get()));
+        }
         if (exceedsMaxLag(state, best.get().getValue())) {
             return waiting(
                     state,
@@ -135,6 +147,20 @@ public final class FallbackDecider {
                                 + copy.cutTime().orElseThrow()
                                 + " are lost"),
                 ProtectionPhase.FailingOver);
+    }
+
+    /**
+     * Returns the member that a planned move has left. An older generation would lose its writes.
+     */
+    private static Optional<ClusterName> readySourceOfPlannedMove(GroupState state) {
+        GrantCause cause = GrantCause.fromReason(state.grant().reason());
+        return state.context()
+                .application()
+                .status()
+                .recovery()
+                .filter(_ -> cause == GrantCause.RELOCATE || cause == GrantCause.FAILBACK)
+                .map(Recovery::from)
+                .filter(state.context().view()::isReady);
     }
 
     /**

@@ -60,6 +60,10 @@ final class InitialGrantDecider {
                             + " members, but protection needs a single primary; scale it down to"
                             + " one member");
         }
+        Optional<String> excess = context.view().tooManyPods();
+        if (excess.isPresent() && context.primaryOfOtherGroups(group).isEmpty()) {
+            return waiting(timers, excess.get());
+        }
         Optional<String> shared = sharedClaim(context.view());
         if (shared.isPresent() && hasSeveralRealPods(context.view())) {
             return waiting(

@@ -66,6 +66,10 @@ final class SteadyStateDecider {
 
     private static GroupDecision writableDecision(GroupState state, VolumeGroupSpecs specs) {
         Grant grant = state.grant();
+        Optional<String> excess = state.context().view().tooManyPods();
+        if (excess.isPresent()) {
+            return state.writable(ProtectionPhase.Protecting, excess.get());
+        }
         List<ClusterName> replicas = specs.selection().replicas();
         long usableReplicas = replicas.stream().filter(state::hasUsableGeneration).count();
         if (usableReplicas >= state.context().policy().replicas()) {

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.volume.Divergence;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.LeaseTerms;
@@ -141,7 +142,10 @@ final class VolumeGroupSpecs {
                 storageOn(member),
                 new VolumeGroup.Workload(isScaledToZero(), context.application().spec().hooks()),
                 terms.filter(_ -> role == Role.Primary),
-                context.application().spec().discardDivergences(),
+                context.application().spec().discard().stream()
+                        .filter(id -> id.group().equals(group.name().group()))
+                        .map(Divergence.Id::epoch)
+                        .toList(),
                 context.policy().moverSettings(),
                 RollbackDecider.specFor(context.view(), group, grant, member));
     }

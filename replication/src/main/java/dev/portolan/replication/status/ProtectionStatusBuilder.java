@@ -5,8 +5,8 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochStore.Grant;
 import dev.portolan.model.volume.ProtectedApplication;
-import dev.portolan.model.volume.ProtectedApplication.Replica;
 import dev.portolan.model.volume.ProtectedApplication.Status;
+import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.ProtectionPhase;
@@ -52,7 +52,7 @@ public final class ProtectionStatusBuilder {
                         .max(Comparator.naturalOrder())
                         .filter(newest -> primary.isPresent())
                         .orElse(before.epoch());
-        List<Replica> replicas = ReplicaStatuses.of(view, decisions, now);
+        List<ReplicaStatus> replicas = ReplicaStatuses.of(view, decisions, now);
         List<Condition> conditions = before.conditions();
         boolean noAgent = view.placedCluster().filter(view::lacksVolumeApi).isPresent();
         boolean isProtected =
@@ -199,7 +199,7 @@ public final class ProtectionStatusBuilder {
     }
 
     private static Condition rpoCondition(
-            RecoveryContext context, List<Replica> replicas, Instant now) {
+            RecoveryContext context, List<ReplicaStatus> replicas, Instant now) {
         List<Instant> snapshotTimes =
                 replicas.stream()
                         .flatMap(replica -> replica.cutTime().stream())

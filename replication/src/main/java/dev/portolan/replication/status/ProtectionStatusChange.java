@@ -4,8 +4,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.EpochStore.Grant;
-import dev.portolan.model.volume.ProtectedApplication.Replica;
 import dev.portolan.model.volume.ProtectedApplication.Status;
+import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.replication.recovery.GroupDecision;
 import dev.portolan.replication.recovery.ProtectionPhase;
 import dev.portolan.replication.recovery.ReplicationEffect;
@@ -35,7 +35,7 @@ public record ProtectionStatusChange(Status before, Status after) {
                 .withReplicas(
                         status.replicas().stream()
                                 .map(replica ->
-                                        Replica.withoutSnapshot(
+                                        ReplicaStatus.withoutSnapshot(
                                                 replica.member(), replica.verified()))
                                 .toList())
                 .withConditions(
@@ -92,6 +92,6 @@ public record ProtectionStatusChange(Status before, Status after) {
     }
 
     private static List<ClusterName> replicaMembers(Status status) {
-        return status.replicas().stream().map(Replica::member).toList();
+        return status.replicas().stream().map(ReplicaStatus::member).toList();
     }
 }

@@ -1,7 +1,7 @@
 package dev.portolan.replication.status;
 
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.volume.ProtectedApplication.Replica;
+import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.model.volume.VolumeGroup;
 import dev.portolan.replication.recovery.GenerationLineage;
 import dev.portolan.replication.recovery.GroupDecision;
@@ -28,17 +28,18 @@ final class ReplicaStatuses {
      * with its own snapshots at the same interval. The group with the oldest snapshot determines
      * the entry, because recovery needs all groups.
      */
-    static List<Replica> of(ApplicationView view, List<GroupDecision> decisions, Instant now) {
+    static List<ReplicaStatus> of(
+            ApplicationView view, List<GroupDecision> decisions, Instant now) {
         var members = new TreeSet<ClusterName>();
         decisions.forEach(decision -> members.addAll(decision.replicas()));
         if (members.isEmpty()) {
             return view.application().status().replicas();
         }
-        List<Replica> replicas = new ArrayList<>();
+        List<ReplicaStatus> replicas = new ArrayList<>();
         for (ClusterName member : members) {
-            Replica worst = null;
+            ReplicaStatus worst = null;
             for (int i = 0; i < decisions.size(); i++) {
-                Replica replica =
+                ReplicaStatus replica =
                         replica(view, view.groups().get(i), decisions.get(i), member, now);
                 worst =
                         worst == null
@@ -59,7 +60,7 @@ final class ReplicaStatuses {
      * grant names. Any other, such as a deposed writer's snapshot that its successor never
      * received, cannot serve a failover and is reported as no snapshot.
      */
-    private static Replica replica(
+    private static ReplicaStatus replica(
             ApplicationView view,
             GroupView group,
             GroupDecision decision,
@@ -74,9 +75,9 @@ final class ReplicaStatuses {
                         .map(grant -> GenerationLineage.contains(grant, volumeGroup.status()))
                         .orElse(false);
         if (!inLineage) {
-            return Replica.withoutSnapshot(member, false);
+            return ReplicaStatus.withoutSnapshot(member, false);
         }
-        return new Replica(
+        return new ReplicaStatus(
                 member,
                 volumeGroup.status().generation(),
                 volumeGroup.status().cutTime(),
@@ -89,11 +90,11 @@ final class ReplicaStatuses {
      * Returns the last reported status of an unreachable member, with the lag recomputed for {@code
      * now}.
      */
-    private static Replica lastKnown(ApplicationView view, ClusterName member, Instant now) {
+    private static ReplicaStatus lastKnown(ApplicationView view, ClusterName member, Instant now) {
         return view.application().status().replicas().stream()
                 .filter(replica -> replica.member().equals(member))
                 .map(replica ->
-                        new Replica(
+                        new ReplicaStatus(
                                 member,
                                 replica.generation(),
                                 replica.cutTime(),
@@ -102,7 +103,7 @@ final class ReplicaStatuses {
                                 replica.verified(),
                                 replica.consistency()))
                 .findFirst()
-                .orElse(Replica.withoutSnapshot(member, false));
+                .orElse(ReplicaStatus.withoutSnapshot(member, false));
     }
 
     private static long lagSeconds(Instant snapshotTime, Instant now) {

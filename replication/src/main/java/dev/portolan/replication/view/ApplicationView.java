@@ -174,6 +174,19 @@ public record ApplicationView(
                 .toList();
     }
 
+    /** Describes the excess if a StatefulSet has pods that get no volume group. */
+    public Optional<String> tooManyPods() {
+        return placement
+                .map(placed -> placed.spec().replicas())
+                .filter(pods ->
+                        pods > application.maxPods()
+                                && groups.stream()
+                                        .anyMatch(group -> group.name().belongsToFurtherPod()))
+                .map(pods ->
+                        "the workload has %d pods, and at most %d can be protected; scale it down"
+                                .formatted(pods, application.maxPods()));
+    }
+
     /** Returns true if the member is the granted primary of at least one group. */
     public boolean isGrantedTo(ClusterName member) {
         return groups.stream()

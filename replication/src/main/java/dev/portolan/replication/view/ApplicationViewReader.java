@@ -99,7 +99,7 @@ public final class ApplicationViewReader {
                         application,
                         workload,
                         claim -> claim(application.namespace(), claim),
-                        this::isProtected);
+                        group -> isProtected(application, group));
         List<GroupView> groups = readGroups(layout.claims().keySet(), layout, clusters);
         List<GroupView> surplus = readGroups(layout.surplus(), layout, clusters);
         List<RecoveryOperation> operations =
@@ -125,9 +125,11 @@ public final class ApplicationViewReader {
         return new Result(view, surplus);
     }
 
-    private boolean isProtected(GroupName group) {
+    /** Every group of a Protected application has a Lease, which spares it a read of the log. */
+    private boolean isProtected(ProtectedApplication application, GroupName group) {
         return get(VolumeGroup.leaseKey(group)).isPresent()
-                || epochs.current(group).filter(grant -> !grant.isReleased()).isPresent();
+                || (!application.status().phase().equals("Protected")
+                        && epochs.current(group).filter(grant -> !grant.isReleased()).isPresent());
     }
 
     /**

@@ -41,10 +41,10 @@ final class ClaimFinder {
      * @param claimLookup looks up a stored PersistentVolumeClaim by name
      * @throws dev.portolan.model.resource.DocumentException if the workload exceeds a limit
      */
-    ClaimFinder(Document workload, Function<String, Optional<Document>> claimLookup) {
+    ClaimFinder(Document workload, int maxPods, Function<String, Optional<Document>> claimLookup) {
         SizeLimit.require(
                 workload.kind() + " " + workload.name(),
-                (long) Math.max(1, workload.at("spec", "replicas").asInt(1))
+                (long) Math.clamp(workload.at("spec", "replicas").asInt(1), 1, maxPods)
                                 * workload.at("spec", "volumeClaimTemplates").size()
                         + workload.at("spec", "template", "spec", "volumes").size(),
                 MAX_CLAIMS,

@@ -1,7 +1,6 @@
 package dev.portolan.replication.view;
 
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.SizeLimit;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.VolumeGroup.ClaimStorage;
@@ -23,11 +22,10 @@ import java.util.function.Predicate;
  * @param surplus the protected groups of pods that a scale-down has removed, the last pod first
  */
 record VolumeGroupLayout(Map<GroupName, List<ClaimStorage>> claims, List<GroupName> surplus) {
-    /** Bounds the load: each group costs one request to every member in every reconciliation. */
-    private static final int MAX_GROUPS = 32;
 
     /**
      * Computes the layout. A workload that is scaled to zero or deleted keeps all of its groups.
+     * Pods beyond {@link ProtectedApplication#maxPods} get none.
      *
      * @param isProtected returns true for a group whose protection has begun and not ended
      * @throws dev.portolan.model.resource.DocumentException if the workload exceeds a limit
@@ -37,7 +35,8 @@ record VolumeGroupLayout(Map<GroupName, List<ClaimStorage>> claims, List<GroupNa
             Optional<Document> workload,
             Function<String, Optional<Document>> claimLookup,
             Predicate<GroupName> isProtected) {
-        Optional<ClaimFinder> finder = workload.map(found -> new ClaimFinder(found, claimLookup));
+        Optional<ClaimFinder> finder =
+                workload.map(found -> new ClaimFinder(found, application.maxPods(), claimLookup));
         int replicas = workload.map(found -> found.at("spec", "replicas").asInt(1)).orElse(0);
         Map<GroupName, List<ClaimStorage>> claims = new LinkedHashMap<>();
         List<GroupName> surplus = new ArrayList<>();
@@ -47,14 +46,13 @@ record VolumeGroupLayout(Map<GroupName, List<ClaimStorage>> claims, List<GroupNa
                     index ->
                             finder.map(found -> found.claimsOfPod(index, group.pvcSelector()))
                                     .orElse(List.of());
-            int pods = claimsOfPod.apply(1).isEmpty() ? 1 : Math.max(1, replicas);
-            SizeLimit.require(
-                    "the application",
-                    (long) claims.size() + pods,
-                    MAX_GROUPS,
-                    "volume groups (one for each group and pod)");
+            int pods =
+                    claimsOfPod.apply(1).isEmpty()
+                            ? 1
+                            : Math.clamp(replicas, 1, application.maxPods());
             int protectedPods = pods;
-            while (protectedPods < MAX_GROUPS && isProtected.test(first.forPod(protectedPods))) {
+            while (protectedPods < application.maxPods()
+                    && isProtected.test(first.forPod(protectedPods))) {
                 protectedPods++;
             }
             for (int index = 0; index < protectedPods; index++) {

@@ -3,7 +3,7 @@ package dev.portolan.replication.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class PolicyConditionsIT {
                             condition.message().startsWith("lon has no storage class typo"));
             assertThat(federation.status().replicas())
                     .singleElement()
-                    .matches(ProtectedApplication.Replica::verified);
+                    .matches(ReplicaStatus::verified);
 
             federation.editPolicy(
                     spec -> spec.put("rpo", "3s").putObject("storageClassMap").put("", "standard"));

@@ -83,6 +83,22 @@ class RestoreIT {
     }
 
     @Test
+    void aPointWithOtherClaimsIsRefusedAndTheApplicationRunsOn() {
+        federation.member("fra").createClaimDirectory("logs-orders-0");
+        federation.editSpec(
+                ReplicationTestbed.WORKLOAD,
+                spec ->
+                        spec.withArray("/volumeClaimTemplates")
+                                .addObject()
+                                .putObject("metadata")
+                                .put("name", "logs"));
+        restore("back", "'generation': " + good.generation());
+
+        assertThat(awaitEnd("back").reason()).isEqualTo("RestorePointLost");
+        assertThat(federation.status().epoch()).isEqualTo(new Epoch(1));
+    }
+
+    @Test
     void retentionSparesThePointAndALaterFailoverKeepsTheRestoredContent() {
         restore("back", "'generation': " + good.generation());
         await().pollInterval(Duration.ofMillis(5))

@@ -5,10 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.quantity.Bytes;
+import dev.portolan.model.volume.Generation;
+import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.fake.ReplicationTestbed;
 
 import org.junit.jupiter.api.Test;
@@ -127,6 +130,116 @@ class SeveralPodsIT {
                 assertThat(federation.member("fra").createClaimDirectory(claim).resolve("name"))
                         .hasContent(claim);
             }
+        }
+    }
+
+    @Test
+    void aDiscardAppliesOnlyToTheGroupThatItNames() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protectThreePods(federation);
+            federation.editSpec(
+                    ReplicationTestbed.APPLICATION,
+                    spec ->
+                            spec.putArray("discard")
+                                    .addObject()
+                                    .put("group", "data.1")
+                                    .put("epoch", 1));
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(federation.member("fra").listGroups())
+                                    .filteredOn(
+                                            group -> !group.spec().discardDivergences().isEmpty())
+                                    .map(VolumeGroup::name)
+                                    .containsExactly("orders-data.1"));
+        }
+    }
+
+    @Test
+    void aRelocationWithADamagedFinalSnapshotLosesNothing() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protectThreePods(federation);
+            federation
+                    .member("lon")
+                    .beforeMount(() -> {
+                        throw new ReplicationException("not mounted yet");
+                    });
+            federation.request("move", "'type': 'Relocate', 'target': 'lon'");
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation.member("lon").listGroups().stream()
+                                    .allMatch(group ->
+                                            group.spec().role() == VolumeGroup.Role.Primary));
+            Generation last =
+                    federation
+                            .member("lon")
+                            .find(GroupName.parse("shop/orders/data.1"))
+                            .orElseThrow()
+                            .spec()
+                            .promote()
+                            .orElseThrow();
+            Path manifest =
+                    federation
+                            .dataDirectory("lon")
+                            .resolve("shop_orders_data.1/e1-g" + last + ".manifest");
+            Files.write(manifest, new byte[(int) Files.size(manifest)]);
+            federation.member("lon").beforeMount(() -> {});
+
+            await().atMost(TIMEOUT)
+                    .until(() -> federation.status().reason().contains("fra still has all writes"));
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation.member("fra").listGroups().stream()
+                                    .allMatch(group ->
+                                            group.status()
+                                                    .epochSeen()
+                                                    .equals(group.spec().epoch())));
+            federation.request(
+                    "back", "'type': 'Failover', 'target': 'fra', 'acceptDataLoss': true");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(federation.operation("back").reason())
+                                    .as(federation.operation("back").message())
+                                    .isEqualTo("Completed"));
+            assertThat(
+                            federation
+                                    .member("fra")
+                                    .find(GroupName.parse("shop/orders/data.1"))
+                                    .orElseThrow()
+                                    .spec()
+                                    .promote())
+                    .contains(last);
+        }
+    }
+
+    @Test
+    void aScaleDownDuringARestoreKeepsTheGroupForItsReturningPod() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon")) {
+            protectThreePods(federation);
+            federation
+                    .member("lon")
+                    .beforeMount(() -> {
+                        throw new ReplicationException("not mounted yet");
+                    });
+            federation.isolate("fra");
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            federation.member("lon").listGroups().stream()
+                                    .allMatch(group ->
+                                            group.spec().role() == VolumeGroup.Role.Primary));
+            federation.scale(2);
+            await().during(Duration.ofSeconds(1))
+                    .until(() -> federation.member("lon").listGroups().size() == 3);
+
+            federation.scale(3);
+            federation.member("lon").beforeMount(() -> {});
+            await().atMost(TIMEOUT).until(() -> federation.status().lastRecovery().isPresent());
+            assertThat(
+                            federation
+                                    .member("lon")
+                                    .createClaimDirectory("data-orders-2")
+                                    .resolve("name"))
+                    .hasContent("data-orders-2");
         }
     }
 

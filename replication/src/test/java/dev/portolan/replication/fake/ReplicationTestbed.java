@@ -60,7 +60,9 @@ public final class ReplicationTestbed implements AutoCloseable {
     public static final Namespace SHOP = new Namespace("shop");
     public static final String CLAIM = "data-orders-0";
     private static final GroupName GROUP = new GroupName(SHOP, "orders", "data");
-    private static final ResourceKey APPLICATION =
+    public static final ResourceKey WORKLOAD =
+            new ResourceKey(ResourceType.STATEFUL_SETS, SHOP, "orders");
+    public static final ResourceKey APPLICATION =
             new ResourceKey(ResourceType.PROTECTED_APPLICATIONS, SHOP, "orders");
 
     private final InstantSource clock = InstantSource.system();
@@ -129,15 +131,8 @@ public final class ReplicationTestbed implements AutoCloseable {
         setReady(name, true);
     }
 
-    /** Changes the number of the StatefulSet's pods. */
     public void scale(int replicas) {
-        var key = new ResourceKey(ResourceType.STATEFUL_SETS, SHOP, "orders");
-        store.put(
-                key,
-                store.get(key, ReadConsistency.LOCAL)
-                        .orElseThrow()
-                        .content()
-                        .edit(object -> object.withObject("/spec").put("replicas", replicas)));
+        editSpec(WORKLOAD, spec -> spec.put("replicas", replicas));
     }
 
     /** Stores the MemberCluster with the given Ready condition. */
@@ -174,7 +169,7 @@ public final class ReplicationTestbed implements AutoCloseable {
      */
     public void protect(String placedOn, String preferred) {
         put(
-                new ResourceKey(ResourceType.STATEFUL_SETS, SHOP, "orders"),
+                WORKLOAD,
                 """
                 {"apiVersion": "apps/v1", "kind": "StatefulSet",
                  "metadata": {"namespace": "shop", "name": "orders"},
@@ -318,7 +313,10 @@ public final class ReplicationTestbed implements AutoCloseable {
 
     /** Changes the spec of the ReplicationPolicy. */
     public void editPolicy(Consumer<ObjectNode> change) {
-        ResourceKey key = ResourceKey.of(ResourceType.REPLICATION_POLICIES, "tight");
+        editSpec(ResourceKey.of(ResourceType.REPLICATION_POLICIES, "tight"), change);
+    }
+
+    public void editSpec(ResourceKey key, Consumer<ObjectNode> change) {
         store.put(
                 key,
                 store.get(key, ReadConsistency.LOCAL)

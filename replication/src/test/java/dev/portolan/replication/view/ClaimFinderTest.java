@@ -26,7 +26,7 @@ class ClaimFinderTest {
     void aClaimNameCannotLeaveItsNamespace(String spec) {
         Document statefulSet = Document.parse(("{'spec':{" + spec + "}}").replace('\'', '"'));
         assertThatThrownBy(() ->
-                        new ClaimFinder(statefulSet, _ -> Optional.empty())
+                        new ClaimFinder(statefulSet, 200, _ -> Optional.empty())
                                 .claimsOfPod(0, LabelSelector.EVERYTHING))
                 .hasMessageContaining("is not a valid claim name");
     }
@@ -39,8 +39,8 @@ class ClaimFinderTest {
                                 + " {}]}}");
 
         assertThatThrownBy(() ->
-                        new ClaimFinder(statefulSet, _ -> Optional.empty())
+                        new ClaimFinder(statefulSet, 200, _ -> Optional.empty())
                                 .claimsOfPod(0, LabelSelector.EVERYTHING))
-                .hasMessageContaining("4294967294 volumes; at most 256");
+                .hasMessageContaining("400 volumes; at most 256");
     }
 }

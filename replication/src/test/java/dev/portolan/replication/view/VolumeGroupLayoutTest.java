@@ -1,7 +1,6 @@
 package dev.portolan.replication.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.volume.GroupName;
@@ -61,8 +60,7 @@ class VolumeGroupLayoutTest {
 
     @Test
     void theNumberOfGroupsIsBounded() {
-        assertThatThrownBy(() -> layout("'replicas': 33, " + TEMPLATE))
-                .hasMessageContaining("33 volume groups");
+        assertThat(layout("'replicas': 2147483647, " + TEMPLATE).claims()).hasSize(32);
     }
 
     private static VolumeGroupLayout layout(String workloadSpec, String... protectedGroups) {

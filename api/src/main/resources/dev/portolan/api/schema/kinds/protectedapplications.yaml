@@ -58,7 +58,16 @@ spec:
                     timeoutSeconds: {type: integer, format: int32, minimum: 1, maximum: 120, default: 30, description: The time for which the agent waits for each command.}
                 preferredMember: {$ref: dev.portolan.ClusterName, description: "The preferred primary cluster. The workload returns there automatically, unless a RecoveryOperation moved it away."}
                 priority: {type: integer, format: int32, description: The rank when all applications of a member move. Automatic failovers compare it only within a namespace. Higher values move first. Defaults to 0.}
-                discardDivergences: {type: array, maxItems: 256, items: {type: integer, format: int64, minimum: 0}, description: The epochs whose unreplicated writes the members delete. `portolan dr discard` sets it.}
+                discard:
+                  type: array
+                  maxItems: 256
+                  description: The unreplicated writes that the members delete. `portolan dr discard` sets it.
+                  items:
+                    type: object
+                    required: [group, epoch]
+                    properties:
+                      group: {type: string, description: The volume group.}
+                      epoch: {type: integer, format: int64, minimum: 0, description: The epoch in which they were written.}
                 dependsOn: {type: array, maxItems: 32, items: {type: string}, description: The ProtectedApplications in this namespace that move before this one. Cycles are rejected.}
             status:
               type: object

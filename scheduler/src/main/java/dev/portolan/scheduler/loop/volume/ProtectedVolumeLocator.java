@@ -3,6 +3,7 @@ package dev.portolan.scheduler.loop.volume;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.VolumeLocation;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.model.workload.WorkloadRef;
 
 import java.time.Duration;
@@ -55,7 +56,7 @@ public record ProtectedVolumeLocator(
         locations.add(
                 new VolumeLocation(
                         primary.get(), true, Optional.of(Duration.ZERO), true, targetRpo));
-        for (ProtectedApplication.Replica replica : status.replicas()) {
+        for (ReplicaStatus replica : status.replicas()) {
             if (!primary.equals(Optional.of(replica.member()))) {
                 locations.add(
                         new VolumeLocation(
