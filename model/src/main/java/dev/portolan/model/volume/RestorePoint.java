@@ -66,7 +66,7 @@ public record RestorePoint(Generation generation, Instant time) {
             if (generation.isPresent() && points.size() > 1) {
                 throw new IllegalArgumentException(
                         "each of the application's volume groups numbers its own generations;"
-                            + " choose a time instead");
+                                + " choose a time instead");
             }
             Map<String, RestorePoint> chosen = new TreeMap<>();
             points.forEach((group, retained) ->

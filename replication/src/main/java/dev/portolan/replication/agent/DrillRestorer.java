@@ -1,12 +1,11 @@
 package dev.portolan.replication.agent;
 
-import org.slf4j.Logger;
-
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.replication.ReplicationException;
 import dev.portolan.replication.generation.GenerationStore;
 
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;

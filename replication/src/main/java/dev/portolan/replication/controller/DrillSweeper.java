@@ -1,7 +1,5 @@
 package dev.portolan.replication.controller;
 
-import org.slf4j.Logger;
-
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
@@ -18,6 +16,7 @@ import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.VolumeDrill;
 import dev.portolan.replication.drill.DrillManifests;
 
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;

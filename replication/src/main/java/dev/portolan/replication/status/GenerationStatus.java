@@ -23,7 +23,10 @@ final class GenerationStatus {
 
     static ProtectedApplication.Status update(
             ProtectedApplication.Status status, ApplicationView view, Instant now) {
-        int limit = Math.max(MIN_POINTS_PER_GROUP, RestorePoint.MAX_LISTED / Math.max(1, view.groups().size()));
+        int limit =
+                Math.max(
+                        MIN_POINTS_PER_GROUP,
+                        RestorePoint.MAX_LISTED / Math.max(1, view.groups().size()));
         Map<String, List<RestorePoint>> points = new TreeMap<>();
         view.restorePoints()
                 .forEach(
