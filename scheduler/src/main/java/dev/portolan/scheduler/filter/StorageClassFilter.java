@@ -2,6 +2,7 @@ package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberStorageClass;
+import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.workload.VolumeRequirement;
 import dev.portolan.scheduler.fleet.SchedulingContext;
 
@@ -38,7 +39,9 @@ public final class StorageClassFilter implements ClusterFilter {
      * has checked their classes there, with the ReplicationPolicy's own map.
      */
     private static boolean followsPrimary(SchedulingContext context, int cluster) {
-        return context.request().current().isPresent()
+        // Volume affinity is off once a protected workload has a primary, and not just a preferred
+        // member.
+        return context.request().policy().spec().volumeAffinity() == VolumeAffinity.None
                 && context.request().volumes().stream()
                         .anyMatch(copy ->
                                 copy.primary()

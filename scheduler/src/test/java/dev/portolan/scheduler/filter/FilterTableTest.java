@@ -105,6 +105,15 @@ final class FilterTableTest {
                         FilterResult.ALLOW,
                         ""),
                 row(
+                        new StorageClassFilter(),
+                        aCluster("fra"),
+                        aStatefulSet("db")
+                                .mounting("data", "fast", "8Gi")
+                                .withPrimaryOn("fra")
+                                .requestWith(aPolicy("p").withoutVolumeAffinity()),
+                        FilterResult.ALLOW,
+                        ""),
+                row(
                         new LatencyFilter(),
                         aCluster("fra").withLatency(90, "lon"),
                         web().requestWith(aPolicy("p").withClientsAt("lon", 1).withMaxLatency(50)),
