@@ -120,7 +120,9 @@ final class OperationAdmission {
     private static Optional<Rejection> checkReplica(
             GroupView group, Grant grant, ClusterName target) {
         VolumeGroup replica = group.volumeGroups().get(target);
-        return replica != null && GenerationLineage.contains(grant, replica.status())
+        // One slow response must not fail a failover. The running operation has its own deadline.
+        boolean isUnknown = !group.reachable().contains(target);
+        return isUnknown || (replica != null && GenerationLineage.contains(grant, replica.status()))
                 ? Optional.empty()
                 : reject(
                         "NoReplica",

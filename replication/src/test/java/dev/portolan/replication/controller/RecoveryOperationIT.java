@@ -182,6 +182,22 @@ class RecoveryOperationIT {
         }
     }
 
+    @Test
+    void aFailoverOutlastsAFailedReadOfItsTarget() throws Exception {
+        try (var federation = new ReplicationTestbed(root, "fra", "lon");
+                var _ = new WriterPod(federation, "fra")) {
+            protect(federation);
+            federation.member("lon").setReachable(false);
+            federation.request(
+                    "now", "'type': 'Failover', 'target': 'lon', 'acceptDataLoss': true");
+            await().atMost(TIMEOUT).until(() -> !federation.operation("now").reason().isEmpty());
+            federation.member("lon").setReachable(true);
+
+            await().atMost(TIMEOUT).until(() -> federation.operation("now").hasEnded());
+            assertThat(federation.operation("now").reason()).isEqualTo("Completed");
+        }
+    }
+
     private static void protect(ReplicationTestbed federation) {
         federation.protect("fra", "fra");
         await().atMost(TIMEOUT).until(() -> federation.status().phase().equals("Protected"));
