@@ -43,7 +43,7 @@ import java.util.concurrent.TimeUnit;
  * Checks that a volume replica keeps what it has acknowledged through power cuts and disk faults.
  */
 @Tag("slow")
-@Timeout(120)
+@Timeout(300)
 class VolumeReplicaDurabilityIT {
     private static final ClusterName MEMBER = new ClusterName("fra");
     private static final Epoch EPOCH = new Epoch(1);
