@@ -7,6 +7,7 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.GroupName;
 import dev.portolan.model.volume.LeaseTerms;
 import dev.portolan.model.volume.VolumeGroup;
+import dev.portolan.model.volume.VolumeGroupHost;
 import dev.portolan.model.volume.VolumeGroupStatus;
 import dev.portolan.replication.generation.GenerationId;
 import dev.portolan.replication.lease.WitnessVote;
@@ -358,6 +359,7 @@ public final class SimulatedAgent {
                         .withFencing(ledger().epochSeen(), isWritable(), ledger().stepDown())
                         .withTransfers(7070, List.of())
                         .withWitnessPort(7071)
+                        .withHost(VolumeGroupHost.of("", "", false, "", ledger().writer()))
                         .withLease(fence.leaseStatus());
         return newest.map(snapshot ->
                         fencing.withGeneration(

@@ -1,5 +1,7 @@
 package dev.portolan.replication.controller;
 
+import static dev.portolan.replication.controller.TestbedProbes.awaitStatus;
+import static dev.portolan.replication.controller.TestbedProbes.store;
 import static dev.portolan.replication.fake.ReplicationTestbed.CLAIM;
 import static dev.portolan.replication.fake.ReplicationTestbed.SHOP;
 
@@ -7,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.WriteGate;
 import dev.portolan.replication.fake.ReplicationTestbed;
@@ -44,7 +45,7 @@ class DamagedReplicaIT {
             federation.protect("fra", "fra");
             Recovery planned = startFailover(1);
             damage(
-                    store("lon"),
+                    store(federation, "lon"),
                     "e1-g*.manifest",
                     file ->
                             !file.endsWith(
@@ -72,7 +73,7 @@ class DamagedReplicaIT {
             federation.protect("fra", "fra");
             federation.editPolicy(spec -> spec.put("replicas", 2).put("spreadBy", "cluster"));
             Recovery planned = startFailover(2);
-            damage(store(planned.to().value()).resolve("packs"), "*.pack", _ -> true);
+            damage(store(federation, planned.to().value()).resolve("packs"), "*.pack", _ -> true);
 
             Recovery recovery = awaitRecovery();
 
@@ -90,9 +91,11 @@ class DamagedReplicaIT {
         try (var fra = new WriterPod(federation, "fra")) {
             federation.protect("fra", "fra");
             startFailover(1);
-            damage(store("lon").resolve("packs"), "*.pack", _ -> true);
+            damage(store(federation, "lon").resolve("packs"), "*.pack", _ -> true);
 
-            awaitStatus(status -> status.reason().contains("no ready member holds another"));
+            awaitStatus(
+                    federation,
+                    status -> status.reason().contains("no ready member holds another"));
             assertThat(federation.conditionReasons()).contains("GenerationDamaged");
             federation.heal("fra");
 
@@ -107,19 +110,22 @@ class DamagedReplicaIT {
         federation = new ReplicationTestbed(root, "fra", "lon");
         WriterPod.journalOf(federation, "fra");
         federation.protect("fra", "fra");
-        awaitStatus(status -> status.phase().equals("Protected"));
+        awaitStatus(federation, status -> status.phase().equals("Protected"));
         federation.agent("fra").close();
-        Path ledger = Files.writeString(store("fra").resolve("ledger.json"), "{\"group\": ");
+        Path ledger =
+                Files.writeString(store(federation, "fra").resolve("ledger.json"), "{\"group\": ");
 
         federation.startAgent("fra");
 
         assertThat(mayWrite()).isFalse();
-        awaitStatus(status ->
-                status.reason().contains("stays fenced")
-                        && status.reason().contains(ledger.toString()));
+        awaitStatus(
+                federation,
+                status ->
+                        status.reason().contains("stays fenced")
+                                && status.reason().contains(ledger.toString()));
         assertThat(mayWrite()).isFalse();
         Files.delete(ledger);
-        awaitStatus(status -> status.phase().equals("Protected"));
+        awaitStatus(federation, status -> status.phase().equals("Protected"));
         assertThat(mayWrite()).isTrue();
     }
 
@@ -130,18 +136,20 @@ class DamagedReplicaIT {
 
     /** Returns the failover while it waits for the old lease to end. */
     private Recovery startFailover(int replicas) {
-        awaitStatus(status ->
-                status.replicas().stream()
-                                .filter(replica -> replica.generation().value() >= 3)
-                                .count()
-                        == replicas);
+        awaitStatus(
+                federation,
+                status ->
+                        status.replicas().stream()
+                                        .filter(replica -> replica.generation().value() >= 3)
+                                        .count()
+                                == replicas);
         federation.isolate("fra");
-        awaitStatus(status -> status.recovery().isPresent());
+        awaitStatus(federation, status -> status.recovery().isPresent());
         return federation.status().recovery().orElseThrow();
     }
 
     private Recovery awaitRecovery() {
-        awaitStatus(status -> status.lastRecovery().isPresent());
+        awaitStatus(federation, status -> status.lastRecovery().isPresent());
         return federation.status().lastRecovery().orElseThrow();
     }
 
@@ -154,17 +162,5 @@ class DamagedReplicaIT {
                 }
             }
         }
-    }
-
-    private void awaitStatus(Predicate<ProtectedApplication.Status> condition) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(condition.test(federation.status()))
-                                .as("%s %s", federation.status(), federation.events())
-                                .isTrue());
-    }
-
-    private Path store(String member) {
-        return federation.dataDirectory(member).resolve("shop_orders_data");
     }
 }

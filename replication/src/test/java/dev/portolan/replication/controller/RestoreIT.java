@@ -1,5 +1,7 @@
 package dev.portolan.replication.controller;
 
+import static dev.portolan.replication.controller.TestbedProbes.awaitStatus;
+import static dev.portolan.replication.controller.TestbedProbes.store;
 import static dev.portolan.replication.fake.ReplicationTestbed.CLAIM;
 import static dev.portolan.replication.fake.ReplicationTestbed.SHOP;
 
@@ -8,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.volume.Epoch;
-import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.RecoveryOperation;
 import dev.portolan.model.volume.RestorePoint;
@@ -31,7 +32,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 
 /** Tests the rollback to an older generation with real agents, directories and sockets. */
 @Timeout(90)
@@ -55,7 +55,7 @@ class RestoreIT {
         Files.writeString(journal("fra"), "initial");
         federation.protect("fra", "fra");
         federation.editPolicy(spec -> spec.withObject("/retention").put("latest", 100));
-        awaitStatus(status -> status.phase().equals("Protected"));
+        awaitStatus(federation, status -> status.phase().equals("Protected"));
         good = write("good");
         bad = write("bad");
     }
@@ -64,12 +64,12 @@ class RestoreIT {
     void rollsBackKeepsTheCurrentContentAndCanBeUndone() throws Exception {
         Instant lastWrite = federation.now();
         restore("back", "'asOf': '" + good.time().plusMillis(1) + "'");
-        awaitStatus(status -> status.recovery().isPresent());
+        awaitStatus(federation, status -> status.recovery().isPresent());
         federation.startLeader(2);
 
         Recovery recovery = awaitEnd("back").recovery().orElseThrow();
         assertThat(journal("fra")).hasContent("good");
-        assertThat(store("fra").resolve("divergence-e1/content/" + CLAIM + "/journal"))
+        assertThat(store(federation, "fra").resolve("divergence-e1/content/" + CLAIM + "/journal"))
                 .hasContent("bad");
         assertThat(federation.status().lastRecovery()).contains(recovery);
         assertThat(recovery.describe()).startsWith("restore on fra took");
@@ -110,7 +110,8 @@ class RestoreIT {
 
         federation.isolate("fra");
 
-        awaitStatus(status -> status.primary().equals(Optional.of(new ClusterName("lon"))));
+        awaitStatus(
+                federation, status -> status.primary().equals(Optional.of(new ClusterName("lon"))));
         assertThat(journal("lon")).hasContent("good");
         assertThat(federation.status().lastRecovery().flatMap(Recovery::lostAfter).orElseThrow())
                 .isAfter(bad.time());
@@ -133,7 +134,7 @@ class RestoreIT {
         federation.isolate("fra");
 
         assertThat(awaitEnd("back").reason()).isEqualTo("Aborted");
-        awaitStatus(status -> status.lastRecovery().isPresent());
+        awaitStatus(federation, status -> status.lastRecovery().isPresent());
         Recovery recovery = federation.status().lastRecovery().orElseThrow();
         assertThat(journal("lon")).hasContent("bad");
         assertThat(recovery.describe()).startsWith("failover from fra to lon");
@@ -152,7 +153,9 @@ class RestoreIT {
         restore("back", "'generation': " + good.generation());
 
         assertThat(awaitEnd("back").message()).contains("is damaged or missing on fra");
-        awaitStatus(status -> status.epoch().equals(new Epoch(3)) && status.recovery().isEmpty());
+        awaitStatus(
+                federation,
+                status -> status.epoch().equals(new Epoch(3)) && status.recovery().isEmpty());
         assertThat(journal("fra")).hasContent("bad");
         assertThat(federation.status().lastRecovery()).isEmpty();
     }
@@ -184,15 +187,17 @@ class RestoreIT {
                                                 _ -> overwrite(journal("fra"), content))
                                 instanceof WriteGate.Permitted);
         Instant written = federation.now();
-        awaitStatus(status ->
-                status.restorePoints().get("data").stream()
-                        .anyMatch(point -> point.time().isAfter(written)));
+        awaitStatus(
+                federation,
+                status ->
+                        status.restorePoints().get("data").stream()
+                                .anyMatch(point -> point.time().isAfter(written)));
         return federation.status().restorePoints().get("data").getFirst();
     }
 
     private void damage(RestorePoint point) {
         overwrite(
-                store("fra").resolve("e1-g" + point.generation() + ".manifest"),
+                store(federation, "fra").resolve("e1-g" + point.generation() + ".manifest"),
                 "edited by hand, and long enough to hold a checksum");
     }
 
@@ -231,17 +236,5 @@ class RestoreIT {
 
     private Path journal(String member) {
         return WriterPod.journalOf(federation, member);
-    }
-
-    private void awaitStatus(Predicate<ProtectedApplication.Status> condition) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(condition.test(federation.status()))
-                                .as("%s %s", federation.status(), federation.events())
-                                .isTrue());
-    }
-
-    private Path store(String member) {
-        return federation.dataDirectory(member).resolve("shop_orders_data");
     }
 }

@@ -27,6 +27,12 @@ class FencingSimulationTest {
         assertThat(grants).as("grants over %d seeds", SEEDS).isGreaterThan(2 * SEEDS);
     }
 
+    /** This schedule aborts a move, which leaves the primary with its volumes and no generation. */
+    @Test
+    void aWriterWithoutGenerationsDoesNotCountAsDamaged() {
+        assertThat(FencingSimulation.run(910_701).violations()).isEmpty();
+    }
+
     @Test
     void aSeedDeterminesItsSchedule() {
         assertThat(FencingSimulation.run(7)).isEqualTo(FencingSimulation.run(7));
