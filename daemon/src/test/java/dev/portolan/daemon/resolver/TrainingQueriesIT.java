@@ -67,8 +67,8 @@ class TrainingQueriesIT {
     @Test
     void methodsInCompilerDirectivesExist() throws Exception {
         List<String> methods =
-                Files.readAllLines(Path.of("..", "deploy", "resolver.compile")).stream()
-                        .filter(line -> line.startsWith("dontinline,"))
+                Files.readAllLines(Path.of("..", "deploy", "jvm", "dns.options")).stream()
+                        .filter(line -> line.startsWith("-XX:CompileCommand=dontinline,"))
                         .map(line -> line.substring(line.indexOf(',') + 1))
                         .toList();
         assertThat(methods).isNotEmpty();
