@@ -43,9 +43,6 @@ public final class PeerTransport implements AutoCloseable {
     private static final Duration HANDSHAKE_DEADLINE = Duration.ofSeconds(10);
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(250);
 
-    /** The time for which a rejected client's input is drained before closing. */
-    private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
-
     /** The limit on unauthenticated inbound connections. Further ones are closed immediately. */
     private static final int MAX_PENDING_HANDSHAKES = 64;
 
@@ -57,6 +54,7 @@ public final class PeerTransport implements AutoCloseable {
     private final Set<PeerConnection> incoming = ConcurrentHashMap.newKeySet();
     private final Map<NodeName, PeerFlowControl> flows = new ConcurrentHashMap<>();
 
+    private final Map<NodeName, InetAddress> lastSources = new ConcurrentHashMap<>();
     private final PendingHandshakes handshakePermits =
             new PendingHandshakes(
                     MAX_PENDING_HANDSHAKES,
@@ -336,6 +334,7 @@ public final class PeerTransport implements AutoCloseable {
             runHandshake(local, () -> PeerHandshake.asServer(tlsSocket, rejection));
             socket.setSoTimeout(0);
             NodeName node = caller.orElseThrow().node();
+            redialIfMoved(node, socket.getInetAddress());
             PeerConnection connection = PeerConnection.inbound(node, handlers, flow(node));
             incoming.removeIf(PeerConnection::isClosed);
             incoming.add(connection);
@@ -347,9 +346,21 @@ public final class PeerTransport implements AutoCloseable {
             if (!closed) {
                 LOG.warn("peers=refused address={} cause=\"{}\"", address, e.getMessage());
             }
-            drainAndClose(socket);
+            PendingHandshakes.drainAndClose(socket);
         } finally {
             handshakePermits.release(socket);
+        }
+    }
+
+    /**
+     * Closes the outbound connection to a peer that calls from a new address, as a rescheduled pod
+     * does. If its old machine died, TCP would retransmit to that machine for 15 minutes.
+     */
+    private void redialIfMoved(NodeName node, InetAddress source) {
+        InetAddress previous = lastSources.put(node, source);
+        PeerConnection stale = outgoing.get(node);
+        if (previous != null && !previous.equals(source) && stale != null) {
+            stale.close();
         }
     }
 
@@ -362,28 +373,6 @@ public final class PeerTransport implements AutoCloseable {
             handshake.exchange();
         } catch (SSLException e) {
             throw local.tls().explain(e);
-        }
-    }
-
-    /**
-     * Drains a rejected connection before closing it. Closing with unread input sends a TCP reset,
-     * which could discard the rejection message.
-     */
-    private static void drainAndClose(Socket socket) {
-        try (socket) {
-            if (socket.isClosed()) {
-                return;
-            }
-            socket.shutdownOutput();
-            socket.setSoTimeout((int) DRAIN_TIMEOUT.toMillis());
-            long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
-            byte[] discarded = new byte[FrameHeader.BYTES];
-            while (System.nanoTime() - deadline < 0
-                    && socket.getInputStream().read(discarded) >= 0) {
-                LOG.trace("peers=draining");
-            }
-        } catch (IOException e) {
-            LOG.debug("peers=closing", e);
         }
     }
 

@@ -6,6 +6,8 @@ import org.slf4j.LoggerFactory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,6 +15,9 @@ import java.util.concurrent.Executor;
 
 /** Bounds unauthenticated connections by number, source address and age. Thread-safe. */
 final class PendingHandshakes {
+    /** The time for which a rejected client's input is drained before closing. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
+
     private static final Logger LOG = LoggerFactory.getLogger(PendingHandshakes.class);
 
     private final int limit;
@@ -53,6 +58,28 @@ final class PendingHandshakes {
             } catch (IOException e) {
                 LOG.debug("peers=closing", e);
             }
+        }
+    }
+
+    /**
+     * Drains a rejected connection before closing it. Closing with unread input sends a TCP reset,
+     * which could discard the rejection message.
+     */
+    static void drainAndClose(Socket socket) {
+        try (socket) {
+            if (socket.isClosed()) {
+                return;
+            }
+            socket.shutdownOutput();
+            socket.setSoTimeout((int) DRAIN_TIMEOUT.toMillis());
+            long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
+            byte[] discarded = new byte[FrameHeader.BYTES];
+            while (System.nanoTime() - deadline < 0
+                    && socket.getInputStream().read(discarded) >= 0) {
+                LOG.trace("peers=draining");
+            }
+        } catch (IOException e) {
+            LOG.debug("peers=closing", e);
         }
     }
 }

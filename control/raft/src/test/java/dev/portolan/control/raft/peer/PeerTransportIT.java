@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -276,6 +277,52 @@ class PeerTransportIT {
         awaitWarning("peer=node a refusedUs=\"no such reply\"");
     }
 
+    @Test
+    void redialsOnlyAPeerThatCallsFromANewAddress() throws Exception {
+        PeerTransport a = start("a", AUTHORITY.sourceFor("north", "a"));
+        PeerTransport b = start("b", AUTHORITY.sourceFor("north", "b"));
+        callA(b, address("a"));
+        CompletableFuture<String> unanswered = echo(a, ECHO, "hang");
+        assertThat(echo(a, ECHO, "hello").get(10, TimeUnit.SECONDS)).isEqualTo("hello");
+
+        try (var same = relayToA("127.0.0.1");
+                var moved = relayToA("127.0.0.2")) {
+            callA(b, new NodeAddress(id("a"), "127.0.0.1", same.getLocalPort()));
+            assertThat(unanswered).isNotDone();
+
+            callA(b, new NodeAddress(id("a"), "127.0.0.1", moved.getLocalPort()));
+            assertThat(failure(unanswered)).hasMessageContaining("was closed");
+            assertThat(echo(a, ECHO, "again").get(10, TimeUnit.SECONDS)).isEqualTo("again");
+        }
+    }
+
+    private static void callA(PeerTransport caller, NodeAddress route) throws Exception {
+        caller.updatePeers(List.of(route));
+        caller.call(id("a"), ECHO, new byte[1], bytes -> bytes, TIMEOUT).get(10, TimeUnit.SECONDS);
+    }
+
+    /** Returns a listener that relays one connection to node a, from the given source address. */
+    private ServerSocket relayToA(String source) throws IOException {
+        var listener = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
+        var relay =
+                new FutureTask<>(() -> {
+                    try (Socket in = listener.accept();
+                            var out =
+                                    new Socket(
+                                            "127.0.0.1",
+                                            address("a").port(),
+                                            InetAddress.ofLiteral(source),
+                                            0)) {
+                        Thread.startVirtualThread(
+                                new FutureTask<>(() ->
+                                        out.getInputStream().transferTo(in.getOutputStream())));
+                        return in.getInputStream().transferTo(out.getOutputStream());
+                    }
+                });
+        Thread.startVirtualThread(relay);
+        return listener;
+    }
+
     private void assertRejected(PeerTransport caller, String reason) throws Exception {
         assertThat(failure(echo(caller, ECHO, "hello")))
                 .isInstanceOf(PeerTransport.NotSentException.class)
@@ -303,9 +350,12 @@ class PeerTransportIT {
     }
 
     private static CompletableFuture<byte[]> handleEcho(byte[] request) {
-        return new String(request, UTF_8).equals("fail")
-                ? CompletableFuture.failedFuture(new IllegalStateException("asked to fail"))
-                : CompletableFuture.completedFuture(request);
+        return switch (new String(request, UTF_8)) {
+            case "fail" ->
+                    CompletableFuture.failedFuture(new IllegalStateException("asked to fail"));
+            case "hang" -> new CompletableFuture<>();
+            default -> CompletableFuture.completedFuture(request);
+        };
     }
 
     private static CompletableFuture<String> echo(
