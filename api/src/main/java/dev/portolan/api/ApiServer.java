@@ -163,6 +163,11 @@ public final class ApiServer implements AutoCloseable {
         return listener.url();
     }
 
+    /** Stops accepting connections, and gives the requests in flight {@code grace} to finish. */
+    public void drain(Duration grace) {
+        listener.drain(grace);
+    }
+
     /** Stops accepting requests, ends all watches, and blocks until the port is released. */
     @Override
     public void close() {

@@ -82,6 +82,10 @@ public final class TestApiServer implements AutoCloseable {
         return server.url();
     }
 
+    void drain(Duration grace) {
+        server.drain(grace);
+    }
+
     public Vertx vertx() {
         return vertx;
     }

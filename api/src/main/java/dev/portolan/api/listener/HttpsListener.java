@@ -2,6 +2,7 @@ package dev.portolan.api.listener;
 
 import dev.portolan.api.flow.ConnectionLimits;
 
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -96,16 +97,28 @@ public final class HttpsListener implements AutoCloseable {
     }
 
     /**
+     * Stops accepting connections, asks clients to reconnect elsewhere (GOAWAY in HTTP/2), and
+     * blocks until the requests in flight have ended or {@code grace} has passed. Call {@link
+     * #close} afterwards.
+     */
+    public void drain(Duration grace) {
+        await(server.shutdown(grace.toMillis(), TimeUnit.MILLISECONDS), grace.plus(CLOSE_TIMEOUT));
+    }
+
+    /**
      * Stops accepting requests, ends the requests in flight, and blocks until the port is released.
      */
     @Override
     public void close() {
         onClose.run();
+        await(server.close(), CLOSE_TIMEOUT);
+    }
+
+    private void await(Future<Void> closing, Duration timeout) {
         try {
-            server.close()
-                    .toCompletionStage()
+            closing.toCompletionStage()
                     .toCompletableFuture()
-                    .get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("event=listener_close_failed url={} reason=\"{}\"", url(), e.toString());
         } catch (InterruptedException e) {

@@ -15,6 +15,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.security.SecureRandom;
+import java.security.Security;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,11 @@ import java.util.concurrent.CountDownLatch;
 /** {@code portolan daemon}: runs one control node until the process is terminated. */
 @Command(name = "daemon", description = "Runs one node of the control cluster (portoland).")
 public final class DaemonCommand implements Callable<Integer> {
+    /**
+     * The time that requests in flight get at shutdown. Watches never end, so they use all of it.
+     */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
+
     @Mixin private SettingsOptions settings;
 
     @Option(
@@ -37,6 +44,9 @@ public final class DaemonCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        // A restarted pod has a new address. The JVM's own cache would hide it from peers for 30 s.
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         PortolanConfig config =
                 requireJoinFiles(settings.read(join ? Map.of("control.join", "true") : Map.of()));
         ComponentLifecycle lifecycle = new ComponentLifecycle();
@@ -55,6 +65,7 @@ public final class DaemonCommand implements Callable<Integer> {
                                         PortolanNode.LoopTiming.of(config),
                                         InstantSource.system(),
                                         random)));
+        lifecycle.add("requests", () -> node.api().drain(DRAIN_TIMEOUT));
         lifecycle.add("leadership", node.control()::transferLeadership);
         access.adminToken().ifPresent(token -> writeKubeconfig(config, node, token));
         lifecycle.add(

@@ -33,6 +33,13 @@ public final class PullAgent {
     private static final Logger LOG = LoggerFactory.getLogger(PullAgent.class);
     private static final Duration MIN_BACKOFF = Duration.ofMillis(100);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+
+    /**
+     * The attempts before the backoff grows. Behind a load balancer, each reaches the leader only
+     * by chance.
+     */
+    private static final int QUICK_ATTEMPTS = 12;
+
     private static final Duration RENEWAL_RETRY_DELAY = Duration.ofMinutes(1);
 
     /**
@@ -68,13 +75,17 @@ public final class PullAgent {
     /** Runs until the thread is interrupted. */
     public void run() throws InterruptedException {
         int nodeIndex = 0;
+        long failedAttempts = 0;
         Duration backoff = MIN_BACKOFF;
         while (true) {
             if (offerTunnel(nodes.get(nodeIndex))) {
                 backoff = MIN_BACKOFF;
+                failedAttempts = 0;
             } else {
                 nodeIndex = (nodeIndex + 1) % nodes.size();
-                backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
+                if (++failedAttempts > QUICK_ATTEMPTS) {
+                    backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
+                }
             }
             Thread.sleep(backoff);
         }
