@@ -31,10 +31,11 @@ import java.util.concurrent.Callable;
                 "Adds a Kubernetes cluster to the federation, and waits until it is Ready. Run it"
                         + " again to finish, repair or upgrade a member.")
 public final class JoinCommand implements Callable<Integer> {
-    /** The cluster that a dry run prints objects for. */
-    enum TargetCluster {
+    /** The parts that a dry run can print. */
+    enum Part {
         MEMBER,
-        CONTROL
+        CONTROL,
+        VALUES
     }
 
     /** The output formats of a dry run. */
@@ -68,9 +69,11 @@ public final class JoinCommand implements Callable<Integer> {
 
     @Option(
             names = "--only",
-            paramLabel = "member|control",
-            description = "Limits a dry run to the objects of one cluster.")
-    private Optional<TargetCluster> only = Optional.empty();
+            paramLabel = "member|control|values",
+            description =
+                    "Limits a dry run to the objects of one cluster, or prints the values for the"
+                            + " agent's Helm chart.")
+    private Optional<Part> only = Optional.empty();
 
     @Override
     public Integer call() throws InterruptedException {
@@ -88,12 +91,13 @@ public final class JoinCommand implements Callable<Integer> {
                                                         + " --member-kubeconfig FILE"))) {
             var join = new MemberJoin(new MemberRegistry(control), config, cluster, options);
             if (dryRun) {
-                for (TargetCluster target :
-                        only.map(List::of).orElse(List.of(TargetCluster.values()))) {
+                for (Part part : only.map(List::of).orElse(List.of(Part.MEMBER, Part.CONTROL))) {
                     out.print(
-                            target == TargetCluster.MEMBER
-                                    ? join.memberYaml()
-                                    : join.controlYaml());
+                            switch (part) {
+                                case MEMBER -> join.memberYaml();
+                                case CONTROL -> join.controlYaml();
+                                case VALUES -> join.valuesYaml();
+                            });
                 }
             } else {
                 join.run(Duration.ofSeconds(timeoutSeconds), out::println);

@@ -18,6 +18,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -39,7 +41,7 @@ final class RestoreCommand implements Callable<Integer> {
     @ParentCommand private BackupCommand backup;
     @Mixin private SettingsOptions settings;
 
-    @Parameters(paramLabel = "FILE", description = "The backup file.")
+    @Parameters(paramLabel = "FILE", description = "The backup file, or - for the standard input.")
     private Path file;
 
     @Option(
@@ -55,7 +57,7 @@ final class RestoreCommand implements Callable<Integer> {
                         dataDir.map(path -> Map.of("node.dataDir", path.toString()))
                                 .orElseGet(Map::of));
         ControlNodeLayout layout = ControlNodeLayout.of(config);
-        Backup contents = BackupFile.read(file);
+        Backup contents = readBackup();
         new SecretCipher(Optional.of(EncryptionKeyFile.path(config)))
                 .requireReadable(contents.state().list(ResourceType.SECRETS, Namespace.NONE));
         Duration age = Duration.between(contents.metadata().takenAt(), Instant.now());
@@ -66,5 +68,24 @@ final class RestoreCommand implements Callable<Integer> {
                 RestoreReport.text(contents.metadata(), state, layout),
                 RestoreReport.json(contents.metadata(), state, layout));
         return 0;
+    }
+
+    /**
+     * Reads the backup. The standard input goes through a temporary file, because the format's
+     * trailer is read first.
+     */
+    private Backup readBackup() throws IOException {
+        if (!file.toString().equals("-")) {
+            return BackupFile.read(file);
+        }
+        Path copy = Files.createTempFile("standard-input-", "");
+        try {
+            try (OutputStream out = Files.newOutputStream(copy)) {
+                System.in.transferTo(out);
+            }
+            return BackupFile.read(copy);
+        } finally {
+            Files.delete(copy);
+        }
     }
 }

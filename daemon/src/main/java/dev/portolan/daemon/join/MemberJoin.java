@@ -83,6 +83,17 @@ public final class MemberJoin {
                 memberObjects());
     }
 
+    /** Returns the values for the agent's Helm chart as YAML. */
+    public String valuesYaml() {
+        return ManifestYaml.of(
+                "Values for the chart portolan-agent. They hold no credentials.",
+                List.of(chart().values()));
+    }
+
+    private AgentChart chart() {
+        return new AgentChart(installation, planner.replicatesVolumes());
+    }
+
     /** Returns the MemberCluster as YAML, with the step that provides credentials as a comment. */
     public String controlYaml() {
         String credentials =
@@ -108,6 +119,8 @@ public final class MemberJoin {
      * @throws ClientException on timeout; the message says what is still pending
      */
     public void run(Duration timeout, Consumer<String> progress) throws InterruptedException {
+        Optional<AgentChart> release = AgentChart.findIn(cluster);
+        release.ifPresent(installed -> installed.requireSameAs(chart()));
         progress.accept(
                 "found %s: region %s, zones %s, networks %s"
                         .formatted(
@@ -130,8 +143,13 @@ public final class MemberJoin {
             cluster.delete(
                     new ResourceKey(ResourceType.SERVICE_ACCOUNTS, Namespace.SYSTEM, "portolan"));
         }
-        memberObjects().forEach(cluster::apply);
-        progress.accept("installed the ServiceAccounts, their RBAC rules, the CRDs and the agent");
+        if (release.isPresent()) {
+            progress.accept("left the agent and its RBAC rules to Helm");
+        } else {
+            memberObjects().forEach(cluster::apply);
+            progress.accept(
+                    "installed the ServiceAccounts, their RBAC rules, the CRDs and the agent");
+        }
 
         if (planner.replicatesVolumes()) {
             cluster.apply(VolumeCertificates.issue(registry, installation.member()));

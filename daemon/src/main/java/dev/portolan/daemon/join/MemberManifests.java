@@ -31,7 +31,7 @@ final class MemberManifests {
     static final ResourceKey VOLUME_AGENT =
             new ResourceKey(ResourceType.DAEMON_SETS, Namespace.SYSTEM, "portolan-volumes");
 
-    private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
+    static final String MANAGED_BY = "app.kubernetes.io/managed-by";
     private static final String MANAGER = "portolan-join";
 
     private MemberManifests() {}

@@ -1,0 +1,55 @@
+{{/*
+The files in generated/ are copies of the manifests that `portolan join` applies. This template fills them in as MemberManifests does,
+and AgentChartIT checks that both give the same objects.
+*/}}
+{{- if ne .Release.Namespace "portolan-system" }}
+  {{- fail "the control cluster looks for the agent in portolan-system: install with --namespace portolan-system --create-namespace" }}
+{{- end }}
+{{- range list "member" "federation" "controlNodes" }}
+  {{- if not (get $.Values .) }}
+    {{- fail (printf "%s is empty: get the values from `portolan join NAME --member-kubeconfig FILE --dry-run --only values`" .) }}
+  {{- end }}
+{{- end }}
+
+{{- $files := list "access" "agent" }}
+{{- $member := printf "--member=%s" .Values.member }}
+{{- $arguments := dict "Deployment" (list $member) "DaemonSet" (list $member (printf "--image=%s" .Values.image)) }}
+{{- if eq .Values.mode "Pull" }}
+  {{- $files = append $files "pull" }}
+  {{- range .Values.controlNodes }}
+    {{- $_ := set $arguments "Deployment" (append $arguments.Deployment (printf "--control=%s" .)) }}
+  {{- end }}
+{{- end }}
+{{- if .Values.volumes }}
+  {{- $files = concat $files (list "volume-crds" "volumes") }}
+{{- end }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: portolan-member
+  namespace: portolan-system
+  labels: {app.kubernetes.io/managed-by: {{ .Release.Service }}}
+data:
+  member: {{ quote .Values.member }}
+  federation: {{ quote .Values.federation }}
+  mode: {{ .Values.mode }}
+  image: {{ quote .Values.image }}
+  control-nodes: {{ join " " .Values.controlNodes | quote }}
+  control-ca.crt: {{ quote .Values.controlAuthority }}
+  resolvers: {{ join "\n" .Values.resolvers | quote }}
+  skip-dns: {{ quote .Values.skipDns }}
+
+{{- range $files }}
+  {{- range splitList "\n---\n" ($.Files.Get (printf "generated/%s.yaml" .)) }}
+    {{- with $object := fromYaml . }}
+      {{- with get $arguments $object.kind }}
+        {{- $container := first $object.spec.template.spec.containers }}
+        {{- $_ := set $container "image" $.Values.image }}
+        {{- $_ := set $container "args" (concat $container.args .) }}
+      {{- end }}
+      {{- $_ := merge $object.metadata (dict "labels" (dict "app.kubernetes.io/managed-by" $.Release.Service)) }}
+---
+{{ toYaml $object }}
+    {{- end }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,21 @@
+# This command prints the values for one member:
+#   portolan join NAME --member-kubeconfig FILE --dry-run --only values
+# Install the chart in the namespace portolan-system. Then run `portolan join`, which adds the credentials.
+
+# The member's name in the federation.
+member: ""
+# The federation's UID.
+federation: ""
+# Push: the control cluster connects to the member. Pull: the agent connects to the control cluster.
+mode: Push
+image: localhost/portolan:0.1.0
+# The URLs at which the member reaches the control cluster, such as https://portolan.example.org:8443.
+controlNodes: []
+# The control cluster's certificate authority, in PEM.
+controlAuthority: ""
+# IP:PORT of the DNS servers for clusterset.local. Default: the control nodes.
+resolvers: []
+# true: `portolan join` leaves the cluster's CoreDNS to you.
+skipDns: false
+# true: installs the volume agent, a privileged DaemonSet for disaster recovery.
+volumes: false
