@@ -92,6 +92,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <fabric8.version>8.0.0</fabric8.version>
+    <ecs-logging.version>1.7.0</ecs-logging.version>
     <google-protos.version>2.64.1</google-protos.version>
     <!-- From 33.5, Maps.immutableEntry returns a java.util class. Atomix's Kryo reflects on it, which
          would need another add-opens flag. -->
@@ -111,6 +112,8 @@
     <opentelemetry.version>1.69.0</opentelemetry.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
+    <!-- The version that Micrometer uses. -->
+    <prometheus-client.version>1.7.0</prometheus-client.version>
     <protobuf.version>4.36.2</protobuf.version>
     <re2j.version>1.8</re2j.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -448,6 +451,11 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
+        <groupId>co.elastic.logging</groupId>
+        <artifactId>logback-ecs-encoder</artifactId>
+        <version>${ecs-logging.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd-jni.version}</version>
@@ -506,6 +514,11 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java-util</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus-client.version}</version>
       </dependency>
       <dependency>
         <groupId>io.zipkin.zipkin2</groupId>

@@ -57,5 +57,6 @@ storage:                            # storage limits for API clients; raise them
   total: {objects: 100000, megabytes: 192}
 volumes:
   drift: 1s                         # maximum clock drift between two machines during one lease
-telemetry: {}
-  # traces: http://collector:4318/v1/traces   # OTLP/HTTP endpoint that receives a span for each placement
+telemetry:
+  logFormat: text                             # or json, with the fields of the Elastic Common Schema
+  # traces: http://collector:4318/v1/traces   # OTLP/HTTP endpoint that receives the spans of writes, placements and propagation

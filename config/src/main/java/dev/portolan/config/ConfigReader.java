@@ -256,14 +256,17 @@ public final class ConfigReader {
     }
 
     private PortolanConfig.Telemetry telemetry() {
+        return new PortolanConfig.Telemetry(traceCollector(), settings.read("telemetry.logFormat", LogFormat.TEXT, LogFormat::parse));
+    }
+
+    private Optional<URI> traceCollector() {
         String traces = settings.text("telemetry.traces", "");
-        if (traces.isEmpty()) {
-            return new PortolanConfig.Telemetry(Optional.empty());
+        if (traces.isEmpty()) { return Optional.empty();
         }
         try {
             URI url = new URI(traces);
             if (url.getHost() != null && List.of("http", "https").contains(url.getScheme())) {
-                return new PortolanConfig.Telemetry(Optional.of(url));
+                return Optional.of(url);
             }
         } catch (URISyntaxException e) {
             // Reported below, like a URL that parses but is not HTTP.
@@ -273,7 +276,7 @@ public final class ConfigReader {
                 "\""
                         + traces
                         + "\" is not an OTLP collector URL: write http://HOST:4318/v1/traces");
-        return new PortolanConfig.Telemetry(Optional.empty());
+        return Optional.empty();
     }
 
     private PortolanConfig.Storage storage() {

@@ -218,10 +218,14 @@ public record PortolanConfig(
     public record Volumes(Duration drift) {}
 
     /**
-     * The settings for exporting traces.
+     * The settings for traces and logs.
      *
-     * @param traces the OTLP/HTTP endpoint, such as {@code http://HOST:4318/v1/traces}; empty to
-     *     export nothing
+     * @param traces the OTLP/HTTP endpoint, such as {@code http://HOST:4318/v1/traces}, or a Zipkin
+     *     endpoint that ends in {@code /api/v2/spans}; empty to turn tracing off
+     * @param logFormat {@code text}, or {@code json} for one object per line with the fields of the
+     *     Elastic Common Schema
      */
-    public record Telemetry(Optional<URI> traces) {}
+    public record Telemetry(Optional<URI> traces, LogFormat logFormat) {
+        public static final Telemetry DEFAULTS = new Telemetry(Optional.empty(), LogFormat.TEXT);
+    }
 }

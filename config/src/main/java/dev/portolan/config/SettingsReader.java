@@ -202,7 +202,8 @@ final class SettingsReader {
                         problems.add(new ConfigProblem("flag --set", key, unknownKeyMessage(key))));
     }
 
-    private <T> T read(String key, T defaultValue, Function<String, T> parser) {
+    /** Reads a value whose parser throws {@link IllegalArgumentException} with the problem. */
+<T> T read(String key, T defaultValue, Function<String, T> parser) {
         knownKeys.add(key);
         Optional<SettingValue> found = find(key);
         if (found.isEmpty()) {

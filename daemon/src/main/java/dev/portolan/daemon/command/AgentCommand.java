@@ -1,4 +1,5 @@
 package dev.portolan.daemon.command;
+import picocli.CommandLine.Mixin;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
@@ -81,8 +82,10 @@ public final class AgentCommand implements Callable<Integer> {
                     "The control cluster's certificate authority (default: ${DEFAULT-VALUE}).")
     private Path controlAuthority = Path.of("/etc/portolan/control-ca.crt");
 
-    @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    @Mixin private LogFormatOption logFormat;
+
+@Override public Integer call() throws InterruptedException, ExecutionException {
+logFormat.apply("portolan-agent", member.value());
         if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
             throw new ClientException(
                     "the agent must run in a pod of a member cluster; install it with `portolan"

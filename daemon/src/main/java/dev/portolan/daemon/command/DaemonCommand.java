@@ -1,4 +1,6 @@
 package dev.portolan.daemon.command;
+import dev.portolan.daemon.telemetry.JsonLogs;
+import dev.portolan.config.LogFormat;
 
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.PortolanConfig;
@@ -49,7 +51,10 @@ public final class DaemonCommand implements Callable<Integer> {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
         PortolanConfig config =
                 requireJoinFiles(settings.read(join ? Map.of("control.join", "true") : Map.of()));
-        ComponentLifecycle lifecycle = new ComponentLifecycle();
+        if (config.telemetry().logFormat() == LogFormat.JSON) {
+JsonLogs.enable("portolan", config.node().name());
+}
+ComponentLifecycle lifecycle = new ComponentLifecycle();
         CountDownLatch shutdown = lifecycle.closeOnShutdown();
         Vertx vertx = lifecycle.addVertx();
         SecureRandom random = new SecureRandom();

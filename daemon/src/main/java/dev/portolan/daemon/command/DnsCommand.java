@@ -56,6 +56,7 @@ public final class DnsCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private ControlAccessOptions server;
+@Mixin private LogFormatOption logFormat;
 
     @Option(
             names = "--corefile",
@@ -113,6 +114,7 @@ public final class DnsCommand implements Callable<Integer> {
      */
     @Override
     public Integer call() throws Exception {
+logFormat.apply("portolan-resolver", "");
         ComponentLifecycle lifecycle = new ComponentLifecycle();
         CountDownLatch shutdown = lifecycle.closeOnShutdown();
         CompletableFuture<GrpcCaller> caller = new CompletableFuture<>();

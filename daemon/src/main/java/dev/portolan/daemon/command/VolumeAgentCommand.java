@@ -1,4 +1,5 @@
 package dev.portolan.daemon.command;
+import picocli.CommandLine.Mixin;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
@@ -102,8 +103,10 @@ public final class VolumeAgentCommand implements Callable<Integer> {
             description = "The kubelet's root directory on the node (default: ${DEFAULT-VALUE}).")
     private String kubeletDirectory = "/var/lib/kubelet";
 
-    @Override
-    public Integer call() throws InterruptedException {
+    @Mixin private LogFormatOption logFormat;
+
+@Override public Integer call() throws InterruptedException {
+logFormat.apply("portolan-volume-agent", member + "/" + node);
         if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
             throw new ClientException(
                     "the volume agent must run in a pod of a member cluster; install it with"

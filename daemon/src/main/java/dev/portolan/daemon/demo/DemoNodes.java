@@ -190,7 +190,7 @@ final class DemoNodes {
                         List.of()),
                 new PortolanConfig.Members(Duration.ofSeconds(3), Duration.ofMillis(500)),
                 new PortolanConfig.Volumes(Duration.ofMillis(500)),
-                new PortolanConfig.Telemetry(Optional.empty()));
+                PortolanConfig.Telemetry.DEFAULTS);
     }
 
     private static HostPort loopback(int port) {
