@@ -96,7 +96,8 @@ public final class ApiServer implements AutoCloseable {
                         api,
                         options.endpoint().security().authenticator(),
                         audit,
-                        options.endpoint().flowControl());
+                        options.endpoint().flowControl(),
+                        options.endpoint().tracer());
         HttpsListener listener =
                 HttpsListener.open(
                         vertx,

@@ -256,12 +256,15 @@ public final class ConfigReader {
     }
 
     private PortolanConfig.Telemetry telemetry() {
-        return new PortolanConfig.Telemetry(traceCollector(), settings.read("telemetry.logFormat", LogFormat.TEXT, LogFormat::parse));
+        return new PortolanConfig.Telemetry(
+                traceCollector(),
+                settings.read("telemetry.logFormat", LogFormat.TEXT, LogFormat::parse));
     }
 
     private Optional<URI> traceCollector() {
         String traces = settings.text("telemetry.traces", "");
-        if (traces.isEmpty()) { return Optional.empty();
+        if (traces.isEmpty()) {
+            return Optional.empty();
         }
         try {
             URI url = new URI(traces);

@@ -203,7 +203,7 @@ final class SettingsReader {
     }
 
     /** Reads a value whose parser throws {@link IllegalArgumentException} with the problem. */
-<T> T read(String key, T defaultValue, Function<String, T> parser) {
+    <T> T read(String key, T defaultValue, Function<String, T> parser) {
         knownKeys.add(key);
         Optional<SettingValue> found = find(key);
         if (found.isEmpty()) {

@@ -6,7 +6,6 @@ import dev.portolan.api.security.UserIdentity;
 import io.vertx.core.http.HttpServerRequest;
 
 import java.time.InstantSource;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -22,15 +21,7 @@ public interface AuditLog {
      * loop.
      */
     default RequestAudit begin(HttpServerRequest request, AuthenticationResult authentication) {
-        return begin(
-                new AuditedRequest(
-                        request.method().name(),
-                        Objects.requireNonNullElse(request.path(), "/"),
-                        request.query(),
-                        request.headers(),
-                        request.remoteAddress(),
-                        id -> request.response().putHeader("Audit-Id", id)),
-                authentication);
+        return begin(AuditedRequest.of(request), authentication);
     }
 
     /** Starts a record, on any thread. */

@@ -1,10 +1,13 @@
 package dev.portolan.api.audit;
 
 import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -21,6 +24,27 @@ public record AuditedRequest(
         MultiMap headers,
         @Nullable SocketAddress source,
         Consumer<String> onAuditId) {
+    /**
+     * Describes an HTTP request, whose response gets the audit ID in the header {@code Audit-Id}.
+     */
+    public static AuditedRequest of(HttpServerRequest request) {
+        return new AuditedRequest(
+                request.method().name(),
+                Objects.requireNonNullElse(request.path(), "/"),
+                request.query(),
+                request.headers(),
+                request.remoteAddress(),
+                id -> request.response().putHeader("Audit-Id", id));
+    }
+
+    /**
+     * Returns the verb of a resource request. For an unknown HTTP method, it is that method's name.
+     */
+    public Optional<String> resourceVerb() {
+        AuditAttributes attributes = AuditAttributes.of(this);
+        return attributes.resource().map(_ -> attributes.verb());
+    }
+
     String uri() {
         return query == null ? path : path + "?" + query;
     }

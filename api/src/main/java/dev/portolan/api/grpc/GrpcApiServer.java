@@ -93,6 +93,7 @@ public final class GrpcApiServer implements AutoCloseable {
                         authHandler,
                         RbacAuthorizer.backedBy(store),
                         endpoint.flowControl(),
+                        endpoint.tracer(),
                         handlerThreads,
                         reauthorizeInterval);
         grpc.addService(new PlacementRpcHandler(placements, callExecutor));

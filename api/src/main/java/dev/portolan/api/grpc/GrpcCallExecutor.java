@@ -9,6 +9,7 @@ import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.RequestPermit;
 import dev.portolan.api.flow.ThrottledException;
 import dev.portolan.api.kube.protocol.ApiException;
+import dev.portolan.api.listener.RequestTracer;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.model.resource.StoreException;
 
@@ -45,6 +46,7 @@ final class GrpcCallExecutor {
     private final GrpcAuthHandler authHandler;
     private final RbacAuthorizer rbacAuthorizer;
     private final FlowControl flow;
+    private final RequestTracer tracer;
     private final Executor executor;
     private final Duration reauthorizeInterval;
 
@@ -53,12 +55,14 @@ final class GrpcCallExecutor {
             GrpcAuthHandler authHandler,
             RbacAuthorizer rbacAuthorizer,
             FlowControl flow,
+            RequestTracer tracer,
             Executor executor,
             Duration reauthorizeInterval) {
         this.vertx = vertx;
         this.authHandler = authHandler;
         this.rbacAuthorizer = rbacAuthorizer;
         this.flow = flow;
+        this.tracer = tracer;
         this.executor = executor;
         this.reauthorizeInterval = reauthorizeInterval;
     }
@@ -66,7 +70,7 @@ final class GrpcCallExecutor {
     /** Returns a copy that runs calls on other threads. */
     GrpcCallExecutor withExecutor(Executor other) {
         return new GrpcCallExecutor(
-                vertx, authHandler, rbacAuthorizer, flow, other, reauthorizeInterval);
+                vertx, authHandler, rbacAuthorizer, flow, tracer, other, reauthorizeInterval);
     }
 
     /**
@@ -117,7 +121,11 @@ final class GrpcCallExecutor {
         UnsignedFields.requireInRange(request);
         return authHandler
                 .writeAudit(call, caller)
-                .runInScope(() -> handler.handle(request, identity));
+                .runInScope(() ->
+                        tracer.traceCall(
+                                call.fullMethodName(),
+                                call.headers(),
+                                () -> handler.handle(request, identity)));
     }
 
     /** Serves a call whose handler writes the responses itself; an exception ends the call. */

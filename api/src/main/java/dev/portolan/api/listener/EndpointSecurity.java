@@ -24,6 +24,10 @@ public record EndpointSecurity(
         return new EndpointSecurity(tokens, Optional.empty(), Optional.empty(), AuditLog.DISABLED);
     }
 
+    public EndpointSecurity withAudit(AuditLog newAudit) {
+        return new EndpointSecurity(tokens, oidc, certificate, newAudit);
+    }
+
     public RequestAuthenticator authenticator() {
         return new RequestAuthenticator(tokens, oidc);
     }

@@ -21,6 +21,7 @@ import java.util.List;
  *     {@code host}
  * @param security the authentication and audit settings
  * @param flowControl the per-user limits; all endpoints of a node share one instance
+ * @param tracer the hook around each request handler
  */
 public record ServingEndpoint(
         String host,
@@ -28,7 +29,8 @@ public record ServingEndpoint(
         CertificateAuthority authority,
         List<String> serverNames,
         EndpointSecurity security,
-        FlowControl flowControl) {
+        FlowControl flowControl,
+        RequestTracer tracer) {
     public ServingEndpoint {
         serverNames = List.copyOf(serverNames);
     }
@@ -41,11 +43,12 @@ public record ServingEndpoint(
                 authority,
                 List.of(),
                 EndpointSecurity.of(BearerTokens.NONE),
-                new FlowControl(UserLimits.DEFAULT));
+                new FlowControl(UserLimits.DEFAULT),
+                RequestTracer.NONE);
     }
 
     public ServingEndpoint withServerNames(List<String> names) {
-        return new ServingEndpoint(host, port, authority, names, security, flowControl);
+        return new ServingEndpoint(host, port, authority, names, security, flowControl, tracer);
     }
 
     public ServingEndpoint withTokens(BearerTokens tokens) {
@@ -55,11 +58,18 @@ public record ServingEndpoint(
     }
 
     public ServingEndpoint withSecurity(EndpointSecurity newSecurity) {
-        return new ServingEndpoint(host, port, authority, serverNames, newSecurity, flowControl);
+        return new ServingEndpoint(
+                host, port, authority, serverNames, newSecurity, flowControl, tracer);
     }
 
     public ServingEndpoint withFlowControl(FlowControl sharedFlowControl) {
-        return new ServingEndpoint(host, port, authority, serverNames, security, sharedFlowControl);
+        return new ServingEndpoint(
+                host, port, authority, serverNames, security, sharedFlowControl, tracer);
+    }
+
+    public ServingEndpoint withTracer(RequestTracer newTracer) {
+        return new ServingEndpoint(
+                host, port, authority, serverNames, security, flowControl, newTracer);
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.portolan.benchmarks.ScratchDirectory;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -80,6 +81,7 @@ final class SingleMemberFixture implements AutoCloseable {
                         controlStore,
                         Leadership.always(new Term(1)),
                         discardingEventSink(),
+                        MemberWriteObserver.NONE,
                         MembersOptions.DEFAULTS,
                         new FederationUid("bench"),
                         InstantSource.system());

@@ -1,5 +1,4 @@
 package dev.portolan.daemon.command;
-import picocli.CommandLine.Mixin;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
@@ -22,6 +21,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -84,8 +84,9 @@ public final class AgentCommand implements Callable<Integer> {
 
     @Mixin private LogFormatOption logFormat;
 
-@Override public Integer call() throws InterruptedException, ExecutionException {
-logFormat.apply("portolan-agent", member.value());
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        logFormat.apply("portolan-agent", member.value());
         if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
             throw new ClientException(
                     "the agent must run in a pod of a member cluster; install it with `portolan"

@@ -1,14 +1,14 @@
 package dev.portolan.daemon.command;
-import dev.portolan.daemon.telemetry.JsonLogs;
-import dev.portolan.config.LogFormat;
 
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.config.LogFormat;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.node.ReloadLoop;
+import dev.portolan.daemon.telemetry.JsonLogs;
 
 import io.vertx.core.Vertx;
 
@@ -52,9 +52,9 @@ public final class DaemonCommand implements Callable<Integer> {
         PortolanConfig config =
                 requireJoinFiles(settings.read(join ? Map.of("control.join", "true") : Map.of()));
         if (config.telemetry().logFormat() == LogFormat.JSON) {
-JsonLogs.enable("portolan", config.node().name());
-}
-ComponentLifecycle lifecycle = new ComponentLifecycle();
+            JsonLogs.enable("portolan", config.node().name());
+        }
+        ComponentLifecycle lifecycle = new ComponentLifecycle();
         CountDownLatch shutdown = lifecycle.closeOnShutdown();
         Vertx vertx = lifecycle.addVertx();
         SecureRandom random = new SecureRandom();

@@ -56,7 +56,7 @@ public final class DnsCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private ControlAccessOptions server;
-@Mixin private LogFormatOption logFormat;
+    @Mixin private LogFormatOption logFormat;
 
     @Option(
             names = "--corefile",
@@ -114,7 +114,7 @@ public final class DnsCommand implements Callable<Integer> {
      */
     @Override
     public Integer call() throws Exception {
-logFormat.apply("portolan-resolver", "");
+        logFormat.apply("portolan-resolver", "");
         ComponentLifecycle lifecycle = new ComponentLifecycle();
         CountDownLatch shutdown = lifecycle.closeOnShutdown();
         CompletableFuture<GrpcCaller> caller = new CompletableFuture<>();

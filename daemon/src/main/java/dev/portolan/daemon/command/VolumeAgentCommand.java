@@ -1,5 +1,4 @@
 package dev.portolan.daemon.command;
-import picocli.CommandLine.Mixin;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.ComponentLifecycle;
@@ -31,6 +30,7 @@ import dev.portolan.replication.node.Watchdog;
 import io.fabric8.kubernetes.client.Config;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -105,8 +105,9 @@ public final class VolumeAgentCommand implements Callable<Integer> {
 
     @Mixin private LogFormatOption logFormat;
 
-@Override public Integer call() throws InterruptedException {
-logFormat.apply("portolan-volume-agent", member + "/" + node);
+    @Override
+    public Integer call() throws InterruptedException {
+        logFormat.apply("portolan-volume-agent", member + "/" + node);
         if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
             throw new ClientException(
                     "the volume agent must run in a pod of a member cluster; install it with"

@@ -1,6 +1,7 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ConditionPoller;
 import dev.portolan.daemon.client.ControlClient;
@@ -138,7 +139,7 @@ public final class DemoFederation implements AutoCloseable {
                                 plan.fixedPorts(),
                                 clock,
                                 random)
-                        .start(options.nodes(), lifecycle);
+                        .start(options.nodes(), PortolanConfig.Telemetry.DEFAULTS, lifecycle);
         PortolanNode firstNode = nodes.getFirst();
         Kubeconfig kubeconfig =
                 new Kubeconfig(

@@ -84,18 +84,19 @@ final class DemoNodes {
      * Starts {@code count} nodes concurrently and registers them with {@code lifecycle}, which
      * closes them.
      */
-    List<PortolanNode> start(int count, ComponentLifecycle lifecycle)
+    List<PortolanNode> start(
+            int count, PortolanConfig.Telemetry telemetry, ComponentLifecycle lifecycle)
             throws IOException, InterruptedException {
         List<PortolanConfig.Peer> peers = allocatePeers(count);
         // Create the encryption key and the certificate authority first; nodes that start
         // concurrently would each generate their own.
-        EncryptionKeyFile.createForNewCluster(config(0, peers));
+        EncryptionKeyFile.createForNewCluster(config(0, peers, telemetry));
         var _ = CertificateAuthority.loadOrCreate(files.pki(), "portolan", clock);
         List<Future<PortolanNode>> starting = new ArrayList<>();
         List<PortolanNode> nodes = new ArrayList<>();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < count; i++) {
-                PortolanConfig config = config(i, peers);
+                PortolanConfig config = config(i, peers, telemetry);
                 starting.add(
                         executor.submit(() ->
                                 lifecycle.add(
@@ -158,7 +159,8 @@ final class DemoNodes {
         return file;
     }
 
-    private PortolanConfig config(int index, List<PortolanConfig.Peer> peers) {
+    private PortolanConfig config(
+            int index, List<PortolanConfig.Peer> peers, PortolanConfig.Telemetry telemetry) {
         boolean wellKnown = wellKnownPorts && index == 0;
         return new PortolanConfig(
                 new PortolanConfig.Node(peers.get(index).name(), files.node(index)),
@@ -190,7 +192,7 @@ final class DemoNodes {
                         List.of()),
                 new PortolanConfig.Members(Duration.ofSeconds(3), Duration.ofMillis(500)),
                 new PortolanConfig.Volumes(Duration.ofMillis(500)),
-                PortolanConfig.Telemetry.DEFAULTS);
+                telemetry);
     }
 
     private static HostPort loopback(int port) {

@@ -3,11 +3,11 @@ package dev.portolan.daemon.node;
 import dev.portolan.api.SystemObjectInitializer;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.control.engines.ControlNode;
+import dev.portolan.daemon.telemetry.NodeTelemetry;
 import dev.portolan.dns.names.GlobalNameStatusController;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.pull.AgentTunnels;
 import dev.portolan.members.runtime.MembersRuntime;
-import dev.portolan.model.control.EventSink;
 import dev.portolan.model.rebalance.RebalancePreview;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadConsistency;
@@ -38,7 +38,7 @@ final class LeaderLoops implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final ControlNode control;
-    private final EventSink events;
+    private final NodeTelemetry telemetry;
     private final SchedulingLoopDriver placementDriver;
     private final RebalancePreview rebalanceAdvice;
     private final PortolanNode.Environment environment;
@@ -52,14 +52,14 @@ final class LeaderLoops implements AutoCloseable {
 
     private LeaderLoops(
             ControlNode control,
-            EventSink events,
+            NodeTelemetry telemetry,
             SchedulingLoopDriver placementDriver,
             RebalancePreview rebalanceAdvice,
             PortolanNode.Environment environment,
             Duration leaderTimeout,
             boolean retryForever) {
         this.control = control;
-        this.events = events;
+        this.telemetry = telemetry;
         this.placementDriver = placementDriver;
         this.rebalanceAdvice = rebalanceAdvice;
         this.environment = environment;
@@ -70,14 +70,14 @@ final class LeaderLoops implements AutoCloseable {
     /**
      * Starts the background thread and returns immediately.
      *
-     * @param events receives the Kubernetes events of the loops
+     * @param telemetry observes the events of the loops and their writes to members
      * @param leaderTimeout the time to wait for a leader in one attempt
      * @param retryForever true to keep waiting after a timeout; if false, {@link #awaitStarted}
      *     fails
      */
     static LeaderLoops start(
             ControlNode control,
-            EventSink events,
+            NodeTelemetry telemetry,
             SchedulingLoopDriver placementDriver,
             RebalancePreview rebalanceAdvice,
             PortolanNode.Environment environment,
@@ -86,7 +86,7 @@ final class LeaderLoops implements AutoCloseable {
         LeaderLoops loops =
                 new LeaderLoops(
                         control,
-                        events,
+                        telemetry,
                         placementDriver,
                         rebalanceAdvice,
                         environment,
@@ -140,7 +140,7 @@ final class LeaderLoops implements AutoCloseable {
                             control.store(),
                             control.committer(),
                             control.leadership(),
-                            events,
+                            telemetry.events(),
                             rebalanceAdvice,
                             environment.clock()));
             MembersRuntime members =
@@ -149,7 +149,8 @@ final class LeaderLoops implements AutoCloseable {
                             MembersRuntime.start(
                                     control.store(),
                                     control.leadership(),
-                                    events,
+                                    telemetry.events(),
+                                    telemetry.memberWrites(),
                                     environment.timing().members(),
                                     federation,
                                     environment.clock()));
@@ -162,7 +163,7 @@ final class LeaderLoops implements AutoCloseable {
                             control.epochs(),
                             placementDriver,
                             control.leadership(),
-                            events,
+                            telemetry.events(),
                             environment.timing().replication(),
                             environment.clock()));
             started.complete(null);

@@ -19,9 +19,7 @@ import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.store.QuotaStore;
 import dev.portolan.daemon.cluster.InformerKubernetesSource;
-import dev.portolan.daemon.telemetry.PlacementMetrics;
-import dev.portolan.daemon.telemetry.PlacementTraces;
-import dev.portolan.daemon.telemetry.RecoveryMetrics;
+import dev.portolan.daemon.telemetry.NodeTelemetry;
 import dev.portolan.discovery.member.SlowStart;
 import dev.portolan.dns.BuiltInCorefile;
 import dev.portolan.dns.DnsOptions;
@@ -34,8 +32,6 @@ import dev.portolan.members.pull.AgentEndpoint;
 import dev.portolan.members.pull.AgentRegistry;
 import dev.portolan.members.pull.PullProtocol;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.control.EventSink;
-import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.replication.ReplicationOptions;
@@ -46,7 +42,6 @@ import dev.portolan.scheduler.loop.whatif.DecisionReplayer;
 import dev.portolan.scheduler.loop.whatif.SimulatedWhatIf;
 import dev.portolan.scheduler.rebalance.Rebalancer;
 
-import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Vertx;
 
@@ -158,22 +153,20 @@ public final class PortolanNode implements AutoCloseable {
         boolean hasStoredState = control.awaitLocalRecovery(READY_TIMEOUT);
         control.requireSecretKeys();
         ResourceStore store = control.store();
-        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        PlacementMetrics metrics = new PlacementMetrics(registry);
-        metrics.registerGauges(control.leadership(), store);
-        lifecycle.add("recovery metrics", RecoveryMetrics.start(registry, store, clock));
-        QuotaStore clientStore = StorageQuotas.enforce(config.storage(), control, registry);
-        EventSink events = metrics.counted(control.events());
+        NodeTelemetry telemetry =
+                lifecycle.add("telemetry", new NodeTelemetry(config, control, clock));
+        PrometheusMeterRegistry registry = telemetry.registry();
+        QuotaStore clientStore =
+                StorageQuotas.enforce(config.storage(), control, telemetry.clientStore());
         SchedulingLoopDriver placementDriver =
                 lifecycle.add(
                         "placement",
                         new SchedulingLoopDriver(
                                 store,
-                                clientStore.limiting(
-                                        instrumentedCommitter(control, config, metrics, lifecycle)),
+                                clientStore.limiting(telemetry.committer()),
                                 control.leadership(),
-                                events,
-                                metrics.timed(Scheduler.standard()),
+                                telemetry.events(),
+                                telemetry.timed(Scheduler.standard()),
                                 lifecycle.add("plugins", new GrpcPluginClient()),
                                 clock));
         RebalancePlanner moves = new RebalancePlanner(Rebalancer.standard(), control::state, clock);
@@ -182,7 +175,7 @@ public final class PortolanNode implements AutoCloseable {
                         "loops",
                         LeaderLoops.start(
                                 control,
-                                events,
+                                telemetry,
                                 placementDriver,
                                 moves,
                                 environment,
@@ -201,8 +194,14 @@ public final class PortolanNode implements AutoCloseable {
         ApiServerOptions options =
                 ApiServerOptions.of(
                                 "portolan",
-                                SecurityWiring.endpoint(
-                                                config.api().listen(), config, authority, security)
+                                telemetry
+                                        .observed(
+                                                "kubernetes",
+                                                SecurityWiring.endpoint(
+                                                        config.api().listen(),
+                                                        config,
+                                                        authority,
+                                                        security))
                                         .withFlowControl(flowControl))
                         .withAdmissions(admissions)
                         .withRoute("/metrics", request -> ApiResponse.text(200, registry.scrape()));
@@ -225,8 +224,14 @@ public final class PortolanNode implements AutoCloseable {
                         "grpc",
                         GrpcApiServer.start(
                                 environment.vertx(),
-                                SecurityWiring.endpoint(
-                                                config.grpc().listen(), config, authority, security)
+                                telemetry
+                                        .observed(
+                                                "grpc",
+                                                SecurityWiring.endpoint(
+                                                        config.grpc().listen(),
+                                                        config,
+                                                        authority,
+                                                        security))
                                         .withFlowControl(flowControl),
                                 store,
                                 new StoreBackedPlacementOperations(
@@ -300,24 +305,6 @@ public final class PortolanNode implements AutoCloseable {
                         + " NAME=HOST:PORT\"",
                 control.options().nodeId());
         return JOIN_TIMEOUT;
-    }
-
-    private static PlanCommitter instrumentedCommitter(
-            ControlNode control,
-            PortolanConfig config,
-            PlacementMetrics metrics,
-            ComponentLifecycle lifecycle) {
-        PlanCommitter timed = metrics.timed(control.committer());
-        return config.telemetry()
-                .traces()
-                .map(collector ->
-                        lifecycle
-                                .add(
-                                        "traces",
-                                        PlacementTraces.exportingTo(
-                                                collector, config.node().name()))
-                                .traced(timed))
-                .orElse(timed);
     }
 
     private static DnsServer startDns(

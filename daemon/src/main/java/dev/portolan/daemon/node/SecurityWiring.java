@@ -108,6 +108,7 @@ final class SecurityWiring {
                             "portolan_api_audit_dropped_events",
                             file,
                             AuditFileWriter::droppedLines)
+                    .description("Audit events that could not be written.")
                     .register(registry);
             return file;
         } catch (IOException e) {

@@ -30,7 +30,10 @@ public final class JsonLogs {
      * @param node the value of {@code service.node.name}; empty to omit it
      */
     public static void enable(String service, String node) {
-        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        enable((LoggerContext) LoggerFactory.getILoggerFactory(), service, node);
+    }
+
+    static void enable(LoggerContext context, String service, String node) {
         var appenders = context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders();
         while (appenders.hasNext()) {
             if (appenders.next() instanceof OutputStreamAppender<ILoggingEvent> appender) {

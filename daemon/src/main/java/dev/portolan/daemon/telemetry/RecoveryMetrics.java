@@ -1,192 +1,130 @@
 package dev.portolan.daemon.telemetry;
 
-import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.daemon.telemetry.GaugeSamples.Family;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.resource.StoreException;
-import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.model.volume.Recovery;
 import dev.portolan.model.volume.ReplicaStatus;
 import dev.portolan.model.volume.ReplicationPolicy;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.prometheus.metrics.model.snapshots.Labels;
 
 import java.time.Duration;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
+import java.time.Instant;
 
 /**
- * The Prometheus metrics {@code portolan_dr_*} of protected applications. Every node derives them
- * from its local copy of the store, so the lag keeps growing while agents or the leader are silent.
+ * The gauges {@code portolan_dr_*} of a protected application. The lag is computed at each scrape,
+ * so it keeps growing while agents or the leader are silent.
  */
-public final class RecoveryMetrics implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RecoveryMetrics.class);
-    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
+final class RecoveryMetrics {
+    private static final Family PROTECTED =
+            new Family(
+                    "portolan_dr_protected",
+                    "1 if enough members hold a complete copy, otherwise 0.");
+    private static final Family PHASE =
+            new Family("portolan_dr_phase", "1 for the application's current phase.");
+    private static final Family EPOCH =
+            new Family(
+                    "portolan_dr_epoch", "Fencing epoch, which rises with each change of primary.");
+    private static final Family LAG =
+            new Family(
+                    "portolan_dr_lag_seconds",
+                    "Age of a replica's newest snapshot, as last written to the status.");
+    private static final Family RPO_TARGET =
+            new Family(
+                    "portolan_dr_rpo_target_seconds",
+                    "Recovery point objective of the application's policy.");
+    private static final Family RPO_MET =
+            new Family(
+                    "portolan_dr_rpo_met",
+                    "1 if enough replicas were within the RPO at the last status update.");
+    private static final Family RECOVERY_TIMESTAMP =
+            new Family(
+                    "portolan_dr_last_recovery_timestamp_seconds",
+                    "Unix time at which the last failover or planned move ended.");
+    private static final Family RECOVERY =
+            new Family(
+                    "portolan_dr_last_recovery_seconds",
+                    "Duration of the last failover or planned move.");
+    private static final Family LOSS =
+            new Family(
+                    "portolan_dr_last_recovery_max_loss_seconds",
+                    "Upper bound of the writes lost in the last recovery.");
+    private static final Family DRILL_TIMESTAMP =
+            new Family(
+                    "portolan_dr_last_drill_timestamp_seconds",
+                    "Unix time at which the last drill ended.");
+    private static final Family DRILL_PASSED =
+            new Family(
+                    "portolan_dr_last_drill_passed",
+                    "1 if the last drill's copy became ready, otherwise 0.");
+    private static final Family DRILL =
+            new Family(
+                    "portolan_dr_last_drill_seconds",
+                    "Time until the last drill's copy was ready.");
+    private static final Family DRILL_DATA_AGE =
+            new Family(
+                    "portolan_dr_last_drill_data_age_seconds",
+                    "Age of the data that the last drill restored.");
 
-    private enum Metric {
-        PROTECTED("protected", "1 if enough members hold a complete copy, otherwise 0."),
-        LAG("lag.seconds", "Age of a replica's newest snapshot, as last written to the status."),
-        RPO_TARGET("rpo.target.seconds", "Recovery point objective of the application's policy."),
-        RECOVERY("last.recovery.seconds", "Duration of the last failover or planned move."),
-        DRILL_TIMESTAMP("last.drill.timestamp.seconds", "Unix time at which the last drill ended."),
-        DRILL_PASSED("last.drill.passed", "1 if the last drill's copy became ready, otherwise 0."),
-        DRILL("last.drill.seconds", "Time until the last drill's copy was ready."),
-        DRILL_DATA_AGE(
-                "last.drill.data.age.seconds", "Age of the data that the last drill restored."),
-        LOSS(
-                "last.recovery.max.loss.seconds",
-                "Upper bound of the writes lost in the last recovery.");
+    private RecoveryMetrics() {}
 
-        private final String suffix;
-        private final String description;
-
-        Metric(String suffix, String description) {
-            this.suffix = suffix;
-            this.description = description;
-        }
-    }
-
-    private record Sample(Metric metric, Tags tags, double value) {}
-
-    private final ResourceStore store;
-    private final InstantSource clock;
-    private final Map<Metric, MultiGauge> gauges = new EnumMap<>(Metric.class);
-    private final Thread thread = Thread.ofVirtual().name("recovery-metrics").unstarted(this::run);
-
-    private RecoveryMetrics(MeterRegistry registry, ResourceStore store, InstantSource clock) {
-        this.store = store;
-        this.clock = clock;
-        for (Metric metric : Metric.values()) {
-            gauges.put(
-                    metric,
-                    MultiGauge.builder("portolan.dr." + metric.suffix)
-                            .description(metric.description)
-                            .register(registry));
-        }
-    }
-
-    /** Registers the gauges, and refreshes them in the background until closed. */
-    public static RecoveryMetrics start(
-            MeterRegistry registry, ResourceStore store, InstantSource clock) {
-        var metrics = new RecoveryMetrics(registry, store, clock);
-        metrics.thread.start();
-        return metrics;
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                try {
-                    refresh();
-                } catch (StoreException e) {
-                    LOG.debug("event=recovery-metrics-stale reason=\"{}\"", e.getMessage());
-                }
-                Thread.sleep(REFRESH_INTERVAL);
-            }
-        } catch (InterruptedException e) {
-            LOG.debug("event=recovery-metrics-stopped");
-        }
-    }
-
-    private void refresh() {
-        List<Sample> samples = new ArrayList<>();
-        for (StoredObject stored :
-                store.list(
-                                ResourceType.PROTECTED_APPLICATIONS,
-                                Namespace.NONE,
-                                ReadConsistency.LOCAL)
-                        .items()) {
-            try {
-                samples.addAll(samplesOf(ProtectedApplication.read(stored.content())));
-            } catch (DocumentException e) {
-                LOG.debug(
-                        "event=unreadable object=\"{}\" reason=\"{}\"",
-                        stored.key(),
-                        e.getMessage());
-            }
-        }
-        gauges.forEach((metric, gauge) ->
-                gauge.register(
-                        samples.stream()
-                                .filter(sample -> sample.metric() == metric)
-                                .<MultiGauge.Row<?>>map(
-                                        sample -> MultiGauge.Row.of(sample.tags(), sample.value()))
-                                .toList(),
-                        true));
-    }
-
-    private List<Sample> samplesOf(ProtectedApplication application) {
+    static void add(
+            GaugeSamples samples,
+            ProtectedApplication application,
+            FederationState state,
+            Instant now) {
         ProtectedApplication.Status status = application.status();
-        Tags tags =
-                Tags.of(
+        Labels labels =
+                Labels.of(
                         "namespace",
                         application.namespace().name(),
                         "application",
                         application.name());
-        List<Sample> samples = new ArrayList<>();
-        samples.add(new Sample(Metric.PROTECTED, tags, status.phase().equals("Protected") ? 1 : 0));
+        samples.add(PROTECTED, labels, status.phase().equals("Protected"));
+        samples.add(PHASE, labels.add("phase", status.phase()), 1);
+        samples.add(EPOCH, labels, (double) status.epoch().value());
         for (ReplicaStatus replica : status.replicas()) {
             replica.cutTime()
                     .ifPresent(time ->
                             samples.add(
-                                    new Sample(
-                                            Metric.LAG,
-                                            tags.and("member", replica.member().value()),
-                                            seconds(Duration.between(time, clock.instant())))));
+                                    LAG,
+                                    labels.add("member", replica.member().value()),
+                                    seconds(Duration.between(time, now))));
         }
-        store.get(
-                        ResourceKey.of(
-                                ResourceType.REPLICATION_POLICIES, application.spec().policyRef()),
-                        ReadConsistency.LOCAL)
-                .map(policy -> ReplicationPolicy.read(policy.content()).spec().rpoDuration())
-                .ifPresent(rpo -> samples.add(new Sample(Metric.RPO_TARGET, tags, seconds(rpo))));
+        status.conditions().stream()
+                .filter(condition ->
+                        condition.type().equals("RpoMet") && !condition.status().equals("Unknown"))
+                .forEach(condition -> samples.add(RPO_MET, labels, condition.isTrue()));
         status.lastRecovery()
-                .ifPresent(recovery -> {
-                    Tags typed = tags.and("type", recovery.type().name());
-                    samples.add(
-                            new Sample(
-                                    Metric.RECOVERY, typed, recovery.durationSeconds().orElse(0L)));
-                    samples.add(
-                            new Sample(Metric.LOSS, typed, recovery.maxLossSeconds().orElse(0L)));
-                });
-        status.lastDrill()
-                .ifPresent(drill -> {
-                    samples.add(
-                            new Sample(
-                                    Metric.DRILL_TIMESTAMP,
-                                    tags,
-                                    (double) drill.time().getEpochSecond()));
-                    samples.add(new Sample(Metric.DRILL_PASSED, tags, drill.passed() ? 1 : 0));
-                    if (drill.passed()) {
-                        samples.add(
-                                new Sample(Metric.DRILL, tags, (double) drill.durationSeconds()));
-                        samples.add(
-                                new Sample(
-                                        Metric.DRILL_DATA_AGE,
-                                        tags,
-                                        drill.dataAgeSeconds().orElse(0L)));
-                    }
-                });
-        return samples;
+                .ifPresent(recovery ->
+                        add(samples, labels.add("type", recovery.type().name()), recovery));
+        status.lastDrill().ifPresent(drill -> add(samples, labels, drill));
+        state.get(ResourceKey.of(ResourceType.REPLICATION_POLICIES, application.spec().policyRef()))
+                .map(policy -> ReplicationPolicy.read(policy.content()).spec().rpoDuration())
+                .ifPresent(rpo -> samples.add(RPO_TARGET, labels, seconds(rpo)));
+    }
+
+    private static void add(GaugeSamples samples, Labels labels, Recovery recovery) {
+        double duration = recovery.durationSeconds().orElse(0L);
+        samples.add(RECOVERY_TIMESTAMP, labels, recovery.startTime().getEpochSecond() + duration);
+        samples.add(RECOVERY, labels, duration);
+        samples.add(LOSS, labels, recovery.maxLossSeconds().orElse(0L));
+    }
+
+    private static void add(GaugeSamples samples, Labels labels, DrillResult drill) {
+        samples.add(DRILL_TIMESTAMP, labels, (double) drill.time().getEpochSecond());
+        samples.add(DRILL_PASSED, labels, drill.passed());
+        if (drill.passed()) {
+            samples.add(DRILL, labels, (double) drill.durationSeconds());
+            samples.add(DRILL_DATA_AGE, labels, drill.dataAgeSeconds().orElse(0L));
+        }
     }
 
     private static double seconds(Duration duration) {
         return Math.max(0, duration.toMillis()) / 1000.0;
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

@@ -1,4 +1,4 @@
-/** A control node's telemetry: Prometheus metrics, OpenTelemetry traces and log filtering. */
+/** A control node's telemetry: Prometheus metrics, OpenTelemetry traces and log formats. */
 @NullMarked
 package dev.portolan.daemon.telemetry;
 

@@ -3,6 +3,7 @@ package dev.portolan.daemon.demo;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.client.UserKubeconfig;
@@ -46,6 +47,9 @@ import java.util.Optional;
  * sample shop. The caller must close it.
  */
 public final class TestFederation implements AutoCloseable {
+    /** The administrator's bearer token. */
+    public static final String TOKEN = "token-of-the-test";
+
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
     private static final Namespace SYSTEM = Namespace.SYSTEM;
@@ -63,7 +67,14 @@ public final class TestFederation implements AutoCloseable {
      * all others.
      */
     public static TestFederation start(SimulatedFleetSpec plan, int controlNodes) throws Exception {
-        TestFederation federation = new TestFederation(plan, controlNodes);
+        return start(plan, controlNodes, PortolanConfig.Telemetry.DEFAULTS);
+    }
+
+    /** Starts a federation whose control nodes have these telemetry settings. */
+    public static TestFederation start(
+            SimulatedFleetSpec plan, int controlNodes, PortolanConfig.Telemetry telemetry)
+            throws Exception {
+        TestFederation federation = new TestFederation(plan, controlNodes, telemetry);
         try {
             federation.joinMembers();
             return federation;
@@ -73,7 +84,9 @@ public final class TestFederation implements AutoCloseable {
         }
     }
 
-    private TestFederation(SimulatedFleetSpec plan, int controlNodes) throws Exception {
+    private TestFederation(
+            SimulatedFleetSpec plan, int controlNodes, PortolanConfig.Telemetry telemetry)
+            throws Exception {
         try {
             files = lifecycle.add("files", DemoFiles.create());
             Vertx vertx = lifecycle.addVertx();
@@ -81,24 +94,24 @@ public final class TestFederation implements AutoCloseable {
                     lifecycle.add(
                             "fleet",
                             SimulatedFleet.start(plan, files.members(), vertx, clock, random));
-            String token = "token-of-the-test";
+
             List<String> serverNames = List.of(plan.controlAddress());
             ClusterName nearestMember = plan.members().getFirst().name();
             nodes =
                     new DemoNodes(
                                     files,
                                     vertx,
-                                    token,
+                                    TOKEN,
                                     serverNames,
                                     nearestMember,
                                     false,
                                     clock,
                                     random)
-                            .start(controlNodes, lifecycle);
+                            .start(controlNodes, telemetry, lifecycle);
             for (PortolanNode node : nodes) {
-                clients.add(lifecycle.add("client", client(node, token)));
+                clients.add(lifecycle.add("client", client(node, TOKEN)));
             }
-            kubeconfig(nodes.getFirst(), token).write(files.kubeconfig());
+            kubeconfig(nodes.getFirst(), TOKEN).write(files.kubeconfig());
             installAgents();
         } catch (Exception e) {
             lifecycle.close();

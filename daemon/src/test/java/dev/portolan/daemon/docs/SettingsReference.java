@@ -83,7 +83,8 @@ final class SettingsReference {
                             : component.getType();
             boolean isList = component.getType() == List.class || component.getType() == Map.class;
             boolean isPlain = !isList && component.getType() != Optional.class;
-            boolean isSection = type.isRecord() && type.getPackageName().equals(owner.getPackageName());
+            boolean isSection =
+                    type.isRecord() && type.getPackageName().equals(owner.getPackageName());
             Object value =
                     isPlain && defaults != null ? component.getAccessor().invoke(defaults) : null;
             if (!prefix.isEmpty()) {
@@ -110,7 +111,7 @@ final class SettingsReference {
             case "Duration" -> "duration, " + range(key, "999999h");
             case "HostPort" -> "host:port";
             case "URI" -> "URL";
-case "LogFormat" -> "string";
+            case "LogFormat" -> "string";
             default -> type.getSimpleName().toLowerCase(Locale.ROOT);
         };
     }

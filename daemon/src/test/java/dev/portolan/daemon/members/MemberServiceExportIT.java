@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -49,6 +50,7 @@ class MemberServiceExportIT {
                         federation,
                         Leadership.always(new Term(3)),
                         (object, severity, reason, message) -> {},
+                        MemberWriteObserver.NONE,
                         MembersOptions.DEMO,
                         new FederationUid("the-federation"),
                         InstantSource.system());

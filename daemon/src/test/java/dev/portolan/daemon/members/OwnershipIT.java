@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.members.report.AppliedTypes;
 import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.cluster.ClusterName;
@@ -126,6 +127,7 @@ class OwnershipIT {
                 federation,
                 Leadership.always(new Term(3)),
                 (_, _, _, message) -> events.add(message),
+                MemberWriteObserver.NONE,
                 MembersOptions.DEMO,
                 new FederationUid("f"),
                 InstantSource.system());

@@ -7,6 +7,7 @@ import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.daemon.demo.MemberAgentProgram;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.members.runtime.MembersRuntime;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
@@ -89,6 +90,7 @@ class SimulatedMembersIT {
                         Leadership.always(new Term(1)),
                         (object, severity, reason, message) ->
                                 events.add(object.key().name() + " " + reason + ": " + message),
+                        MemberWriteObserver.NONE,
                         MembersOptions.DEMO,
                         new FederationUid("the-federation"),
                         InstantSource.system());

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 
+import dev.portolan.control.store.InMemoryStore;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlanCommitter;
@@ -20,6 +21,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -70,7 +72,12 @@ final class PlacementTracesTest {
                         new Term(1));
         assertThat(Placement.read(PLACEMENT).status().verdicts()).hasSize(2);
         try {
-            try (PlacementTraces traces = PlacementTraces.exportingTo(url, "portolan-1")) {
+            try (var store = new InMemoryStore();
+                    var traces =
+                            new NodeTraces(
+                                    url,
+                                    "portolan-1",
+                                    new TraceHandoff(store, store::state, () -> Instant.EPOCH))) {
                 assertThat(traces.traced(ignored -> stale).commit(commit)).isEqualTo(stale);
             }
             await().untilAsserted(() ->

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import dev.portolan.dns.fixture.DnsTestServers;
 import dev.portolan.dns.fixture.DnsTools;
-import dev.portolan.dns.fixture.PrometheusScraper;
 import dev.portolan.model.fixture.ConformanceData;
+import dev.portolan.model.fixture.PrometheusScraper;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

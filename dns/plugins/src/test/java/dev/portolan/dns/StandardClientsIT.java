@@ -8,8 +8,8 @@ import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.DnsTestFederation;
 import dev.portolan.dns.fixture.DnsTestStore;
 import dev.portolan.dns.fixture.DnsTools;
-import dev.portolan.dns.fixture.PrometheusScraper;
 import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.fixture.PrometheusScraper;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;

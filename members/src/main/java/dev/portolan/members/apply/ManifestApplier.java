@@ -40,6 +40,7 @@ public final class ManifestApplier implements AutoCloseable {
     private final InstantSource clock;
     private final ApplyStateMachine stateMachine;
     private final EventRecorder events;
+    private final MemberWriteObserver observer;
     private final Semaphore writePermits;
     private final ExecutorService writeExecutor =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("apply-", 0).factory());
@@ -62,12 +63,14 @@ public final class ManifestApplier implements AutoCloseable {
             MembersOptions options,
             Leadership leadership,
             InstantSource clock,
-            EventRecorder events) {
+            EventRecorder events,
+            MemberWriteObserver observer) {
         this.connection = connection;
         this.federation = federation;
         this.leadership = leadership;
         this.clock = clock;
         this.events = events;
+        this.observer = observer;
         this.writePermits = new Semaphore(options.maxConcurrentWrites());
         this.stateMachine = new ApplyStateMachine(new ApplyPlanner(federation), options);
     }
@@ -194,18 +197,24 @@ public final class ManifestApplier implements AutoCloseable {
                 return new ApplyStateMachine.Failed(
                         apply.key(), contentDigest, "this control node is no longer the leader");
             }
-            Document live =
-                    connection.apply(
-                            apply.body(),
-                            apply.cached(),
-                            term.get(),
-                            new ApplyGuard(apply, context.adoptionAllowed()));
-            LOG.info(
-                    "event=applied member={} object=\"{}\" why=\"{}\"",
+            return observer.observe(
+                    "apply",
                     connection.member(),
                     apply.key(),
-                    apply.reason());
-            return new ApplyStateMachine.Applied(apply, live);
+                    () -> {
+                        Document live =
+                                connection.apply(
+                                        apply.body(),
+                                        apply.cached(),
+                                        term.get(),
+                                        new ApplyGuard(apply, context.adoptionAllowed()));
+                        LOG.info(
+                                "event=applied member={} object=\"{}\" why=\"{}\"",
+                                connection.member(),
+                                apply.key(),
+                                apply.reason());
+                        return new ApplyStateMachine.Applied(apply, live);
+                    });
         } catch (RuntimeException e) {
             return new ApplyStateMachine.Failed(
                     apply.key(), contentDigest, String.valueOf(e.getMessage()));
@@ -219,9 +228,16 @@ public final class ManifestApplier implements AutoCloseable {
                 return new ApplyStateMachine.Failed(
                         key, "", "this control node is no longer the leader");
             }
-            connection.delete(key, term.get(), existing -> reasonToKeep(key, existing, context));
-            LOG.info("event=deleted member={} object=\"{}\"", connection.member(), key);
-            return new ApplyStateMachine.Deleted(key);
+            return observer.observe(
+                    "delete",
+                    connection.member(),
+                    key,
+                    () -> {
+                        connection.delete(
+                                key, term.get(), existing -> reasonToKeep(key, existing, context));
+                        LOG.info("event=deleted member={} object=\"{}\"", connection.member(), key);
+                        return new ApplyStateMachine.Deleted(key);
+                    });
         } catch (RuntimeException e) {
             return new ApplyStateMachine.Failed(key, "", String.valueOf(e.getMessage()));
         }

@@ -7,6 +7,7 @@ import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.LatencyPeer;
 import dev.portolan.members.apply.ApplyContext;
 import dev.portolan.members.apply.ManifestApplier;
+import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.members.connect.LoopDebouncer;
 import dev.portolan.members.connect.LoopSignal;
 import dev.portolan.members.connect.MemberConnection;
@@ -85,6 +86,7 @@ final class MemberSession implements AutoCloseable {
             MembersOptions options,
             Leadership leadership,
             EventSink events,
+            MemberWriteObserver writes,
             InstantSource clock) {
         this.connection = connection;
         this.statusCache = statusCache;
@@ -127,7 +129,8 @@ final class MemberSession implements AutoCloseable {
                         options,
                         leadership,
                         clock,
-                        this::recordObjectEvent);
+                        this::recordObjectEvent,
+                        writes);
     }
 
     MemberConnection connection() {

@@ -2,6 +2,7 @@ package dev.portolan.members.runtime;
 
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.apply.MemberWriteObserver;
 import dev.portolan.members.connect.LoopDebouncer;
 import dev.portolan.members.connect.MemberClientFactory;
 import dev.portolan.members.connect.MemberConnection;
@@ -52,6 +53,7 @@ public final class MembersRuntime implements AutoCloseable {
     private final MembersOptions options;
     private final Leadership leadership;
     private final EventSink events;
+    private final MemberWriteObserver writes;
     private final InstantSource clock;
     private final MemberClientFactory clients;
     private final AgentTunnels tunnels;
@@ -70,6 +72,7 @@ public final class MembersRuntime implements AutoCloseable {
             ResourceStore store,
             Leadership leadership,
             EventSink events,
+            MemberWriteObserver writes,
             MembersOptions options,
             FederationUid federation,
             InstantSource clock) {
@@ -77,6 +80,7 @@ public final class MembersRuntime implements AutoCloseable {
         this.options = options;
         this.leadership = leadership;
         this.events = events;
+        this.writes = writes;
         this.clock = clock;
         clients = new MemberClientFactory(options.requestTimeout());
         tunnels = new AgentTunnels(clients.vertx());
@@ -120,10 +124,11 @@ public final class MembersRuntime implements AutoCloseable {
             ResourceStore store,
             Leadership leadership,
             EventSink events,
+            MemberWriteObserver writes,
             MembersOptions options,
             FederationUid federation,
             InstantSource clock) {
-        return new MembersRuntime(store, leadership, events, options, federation, clock);
+        return new MembersRuntime(store, leadership, events, writes, options, federation, clock);
     }
 
     /** Returns the port through which other modules read and write objects in member clusters. */
@@ -208,6 +213,7 @@ public final class MembersRuntime implements AutoCloseable {
                                         options,
                                         leadership,
                                         events,
+                                        writes,
                                         clock)
                                 .start());
     }

@@ -12,6 +12,7 @@ import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.protocol.RequestUrl;
 import dev.portolan.api.listener.HttpsListener;
+import dev.portolan.api.listener.RequestTracer;
 import dev.portolan.api.security.AuthenticationResult;
 import dev.portolan.api.security.RequestAuthenticator;
 import dev.portolan.api.security.UserIdentity;
@@ -44,6 +45,7 @@ public final class ApiHttpHandler implements AutoCloseable {
     private final RequestAuthenticator authenticator;
     private final AuditLog auditLog;
     private final FlowControl flowControl;
+    private final RequestTracer tracer;
     private final ExecutorService executor;
 
     /**
@@ -57,12 +59,14 @@ public final class ApiHttpHandler implements AutoCloseable {
             KubernetesApi api,
             RequestAuthenticator authenticator,
             AuditLog auditLog,
-            FlowControl flowControl) {
+            FlowControl flowControl,
+            RequestTracer tracer) {
         this.auditLog = auditLog;
         this.vertx = vertx;
         this.api = api;
         this.authenticator = authenticator;
         this.flowControl = flowControl;
+        this.tracer = tracer;
         this.executor =
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name(name + "-api-", 0).factory());
@@ -124,7 +128,8 @@ public final class ApiHttpHandler implements AutoCloseable {
                         body,
                         caller);
         audit.recordRequestBody(apiRequest);
-        return api.handle(apiRequest, impersonated);
+        return tracer.traceRequest(
+                apiRequest, request.headers(), () -> api.handle(apiRequest, impersonated));
     }
 
     private static String header(HttpServerRequest request, CharSequence name) {

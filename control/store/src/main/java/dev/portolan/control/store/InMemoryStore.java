@@ -42,6 +42,11 @@ public final class InMemoryStore extends VersionedStore implements AutoCloseable
         this.localState = localState;
     }
 
+    /** Returns the current state. */
+    public FederationState state() {
+        return localState.state();
+    }
+
     @Override
     StoreResult execute(StoreCommand command) {
         if (localState.isClosed()) {

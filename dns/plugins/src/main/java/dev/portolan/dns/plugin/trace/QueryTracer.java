@@ -56,9 +56,7 @@ final class QueryTracer implements AutoCloseable {
 
     private static SpanExporter createExporter(TraceSettings settings) {
         return switch (settings.collector()) {
-            case ZIPKIN ->
-                    new JsonSpanExporter(
-                            settings.url(), "POST", new ZipkinFormat(settings.serviceName()));
+            case ZIPKIN -> new ZipkinFormat(settings.serviceName()).exporterTo(settings.url());
             case DATADOG ->
                     new JsonSpanExporter(
                             settings.url(),

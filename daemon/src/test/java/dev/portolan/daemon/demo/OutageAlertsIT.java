@@ -1,0 +1,204 @@
+package dev.portolan.daemon.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.portolan.daemon.node.PortolanNode;
+import dev.portolan.daemon.telemetry.MonitoringFiles;
+import dev.portolan.model.fixture.PrometheusScraper;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ReadConsistency;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+import dev.portolan.model.volume.DrillResult;
+import dev.portolan.model.volume.ProtectedApplication;
+import dev.portolan.simulator.SimulatedFleetSpec;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the demo's outage under a real Prometheus with the shipped alert rules. The story takes
+ * about a minute, so each rule waits as many seconds as it would wait minutes; the expressions are
+ * unchanged.
+ */
+@Tag("slow")
+@Tag("long")
+class OutageAlertsIT {
+    private static final int NETWORK_OCTET = 72;
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    /** Longer than the longest wait of a rule. */
+    private static final Duration HEALTHY_PERIOD = Duration.ofSeconds(35);
+
+    private static final String FIRING = "ALERTS{alertstate=\"firing\"}";
+    private static final String EVER_FIRED = "count_over_time(" + FIRING + "[1h])";
+
+    @TempDir private Path directory;
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void firesNoAlertWhileHealthyAndTheRightOnesInAnOutage() throws Exception {
+        var output = new StringWriter();
+        InstantSource clock = InstantSource.system();
+        try (DemoFederation demo =
+                DemoFederation.start(
+                        new DemoOptions(3, true, Path.of("..", "deploy", "demo")),
+                        SimulatedFleetSpec.demo().onFreePorts(NETWORK_OCTET),
+                        DemoFiles.create(),
+                        new DemoNarrator(new PrintWriter(output), clock),
+                        clock,
+                        new SecureRandom())) {
+            await().atMost(TIMEOUT)
+                    .until(() -> database(demo).status().phase().equals("Protected"));
+            String rules = MonitoringFiles.rules().replaceAll("(?m)^( +for: \\d+)m$", "$1s");
+            try (var prometheus =
+                    PrometheusScraper.start(
+                            MonitoringFiles.targets(demo.nodes()), rules, directory)) {
+                checkHealthy(prometheus);
+                String primary = database(demo).status().primary().orElseThrow().value();
+                assertThat(demo.runStory(TIMEOUT)).as(output.toString()).isTrue();
+                checkOutage(prometheus, primary);
+                checkDashboardsAndReference(prometheus, demo);
+                checkQuorumLoss(prometheus, demo.nodes());
+            }
+        }
+    }
+
+    private static void checkHealthy(PrometheusScraper prometheus) throws InterruptedException {
+        await().atMost(TIMEOUT)
+                .until(() -> prometheus.query("sum(portolan_quorum)").equals(List.of("3")));
+        // Prometheus evaluates rules before it discovers its targets.
+        await().atMost(TIMEOUT).until(() -> prometheus.query(FIRING).isEmpty());
+        Thread.sleep(HEALTHY_PERIOD);
+        assertThat(
+                        prometheus.labels(
+                                "count_over_time("
+                                        + FIRING
+                                        + "["
+                                        + HEALTHY_PERIOD.toSeconds()
+                                        + "s])",
+                                "alertname"))
+                .isEmpty();
+    }
+
+    private static void checkOutage(PrometheusScraper prometheus, String primary)
+            throws InterruptedException {
+        assertThat(prometheus.labels(EVER_FIRED, "alertname"))
+                .contains(
+                        "PortolanMemberLost",
+                        "PortolanApplicationDown",
+                        "PortolanApplicationFailedOver")
+                .isSubsetOf(
+                        "PortolanMemberLost",
+                        "PortolanApplicationDown",
+                        "PortolanApplicationFailedOver",
+                        // These depend on how long each step of the story takes.
+                        "PortolanDown",
+                        "PortolanMemberNotReady",
+                        "PortolanRpoExceeded",
+                        "PortolanApplicationUnprotected",
+                        "PortolanReplicasUnplaced",
+                        "PortolanWorkloadsUnhealthy",
+                        "PortolanPropagationStuck",
+                        "PortolanMemberWritesFailing");
+        assertThat(
+                        prometheus.labels(
+                                "count_over_time(ALERTS{alertname=\"PortolanMemberLost\"}[1h])",
+                                "member"))
+                .containsOnly(primary);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(prometheus.labels("ALERTS{severity=\"critical\"}", "alertname"))
+                                .isEmpty());
+    }
+
+    private static void checkDashboardsAndReference(
+            PrometheusScraper prometheus, DemoFederation demo) throws Exception {
+        recordDrill(demo);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> {
+                    demo.federation().placement("missing");
+                    assertThat(
+                                    MonitoringFiles.queriesWithoutData(
+                                            prometheus, "control", "placement", "dns", "recovery"))
+                            .isEmpty();
+                });
+        var expected = new TreeMap<>(MonitoringFiles.documented());
+        // The demo has no audit log, dnstap or rate limit.
+        expected.keySet()
+                .removeAll(
+                        Set.of(
+                                "portolan_api_audit_dropped_events_total",
+                                "portolan_dns_dnstap_dropped_total",
+                                "portolan_dns_udp_limited_total"));
+        assertThat(MonitoringFiles.served(demo.nodes()))
+                .containsExactlyInAnyOrderEntriesOf(expected);
+    }
+
+    /** Writes the result of a drill to the status, because simulated members cannot run one. */
+    private static void recordDrill(DemoFederation demo) {
+        var result =
+                new DrillResult(
+                        demo.fleet().members().getLast().name(),
+                        Instant.now(),
+                        14,
+                        Optional.of(3L),
+                        "");
+        var key =
+                new ResourceKey(
+                        ResourceType.PROTECTED_APPLICATIONS, DemoFederationClient.SHOP, "orders");
+        ResourceStore store = demo.nodes().getFirst().control().store();
+        await().atMost(TIMEOUT)
+                .until(() -> {
+                    StoredObject stored =
+                            store.get(key, ReadConsistency.LINEARIZABLE).orElseThrow();
+                    Document drilled =
+                            stored.content()
+                                    .edit(root ->
+                                            root.withObject("/status")
+                                                    .set(
+                                                            "lastDrill",
+                                                            Json.mapper().valueToTree(result)));
+                    return store.write(Write.update(key, drilled, stored.revision()))
+                            instanceof WriteOutcome.Written;
+                });
+    }
+
+    private static void checkQuorumLoss(PrometheusScraper prometheus, List<PortolanNode> nodes) {
+        nodes.get(1).close();
+        nodes.get(2).close();
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> {
+                    assertThat(prometheus.labels(FIRING, "alertname"))
+                            .contains("PortolanNoQuorum", "PortolanTargetDown");
+                    assertThat(prometheus.query("portolan_member_ready"))
+                            .as("stale gauges")
+                            .isEmpty();
+                });
+    }
+
+    private static ProtectedApplication database(DemoFederation demo) {
+        return demo.federation().database().orElseThrow();
+    }
+}

@@ -1,0 +1,81 @@
+package dev.portolan.daemon.telemetry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.control.store.InMemoryStore;
+import dev.portolan.control.store.state.FederationState;
+import dev.portolan.members.apply.MemberWriteObserver;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.Write;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/** Tests that tenants and departed members cannot grow the number of series. */
+class MetricCardinalityTest {
+    @Test
+    void namespacesBeyondTheLimitShareOneSeriesAndAnUnreadableObjectIsSkipped() {
+        try (var store = new InMemoryStore()) {
+            for (int i = 0; i < WorkloadMetrics.MAX_NAMESPACES + 50; i++) {
+                addPlacement(store, "team-" + i, "2");
+            }
+            addPlacement(store, "unreadable", "{}");
+            var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+            registry.getPrometheusRegistry()
+                    .register(
+                            new FederationMetrics(
+                                    () -> Optional.of(store.state()), () -> Instant.EPOCH));
+
+            assertThat(
+                            registry.scrape()
+                                    .lines()
+                                    .filter(line -> line.startsWith("portolan_unplaced_replicas")))
+                    .hasSize(WorkloadMetrics.MAX_NAMESPACES + 1)
+                    .contains("portolan_unplaced_replicas{namespace=\"(other)\"} 100.0");
+        }
+    }
+
+    @Test
+    void countsFailedWritesUntilTheMemberLeaves() {
+        var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        var metrics = new MemberWriteMetrics(registry, MemberWriteObserver.NONE);
+        var key = ResourceKey.of(ResourceType.NAMESPACES, "shop");
+
+        assertThatThrownBy(() ->
+                        metrics.observe(
+                                "apply",
+                                new ClusterName("fra"),
+                                key,
+                                () -> {
+                                    throw new IllegalStateException("denied");
+                                }))
+                .hasMessage("denied");
+        assertThat(registry.scrape())
+                .contains("portolan_member_write_errors_total{member=\"fra\"} 1.0");
+
+        metrics.retainMembers(FederationState.empty());
+        assertThat(registry.scrape()).doesNotContain("\"fra\"");
+    }
+
+    private static void addPlacement(InMemoryStore store, String namespace, String unplaced) {
+        store.write(
+                Write.create(
+                        new ResourceKey(ResourceType.PLACEMENTS, new Namespace(namespace), "web"),
+                        Document.parse(
+                                """
+                                {"metadata": {"name": "web", "namespace": "%s"}, "status": {"unplaced": %s},
+                                 "spec": {"workload": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}}}
+                                """
+                                        .formatted(namespace, unplaced))));
+    }
+}
