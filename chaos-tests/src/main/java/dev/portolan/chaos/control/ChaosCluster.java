@@ -268,7 +268,7 @@ final class ChaosCluster implements AutoCloseable {
     private List<String> arguments(int node) {
         boolean joins = joining.contains(node);
         List<Integer> configuredPeers = joins ? ALL_NODES : INITIAL_NODES;
-        boolean supportsRoutes = engine == LogEngine.PORTOLAN;
+        boolean supportsRoutes = engine == LogEngine.EMBEDDED;
         return List.of(
                 name(node),
                 dataDirectory(node).toString(),

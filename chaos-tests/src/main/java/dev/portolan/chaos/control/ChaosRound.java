@@ -33,7 +33,7 @@ public final class ChaosRound {
     private final ClientHistory history = new ClientHistory();
     private final List<String> events = new ArrayList<>();
     private final List<String> anomalies = new ArrayList<>();
-    private LogEngine engine = LogEngine.PORTOLAN;
+    private LogEngine engine = LogEngine.EMBEDDED;
     private boolean ignoreSyncs;
     private boolean useNamespaces;
 

@@ -82,8 +82,8 @@ public final class ControlChaos implements Callable<Integer> {
     @Option(
             names = "--engine",
             converter = EngineConverter.class,
-            description = "The log engine: portolan or atomix (default: portolan).")
-    private LogEngine engine = LogEngine.PORTOLAN;
+            description = "The log engine: embedded or atomix (default: embedded).")
+    private LogEngine engine = LogEngine.EMBEDDED;
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("control.tsv");
 

@@ -227,7 +227,7 @@ final class FaultInjector {
     }
 
     private List<String> expectHalt(int node) throws IOException, InterruptedException {
-        boolean mustHalt = cluster.engine() == LogEngine.PORTOLAN;
+        boolean mustHalt = cluster.engine() == LogEngine.EMBEDDED;
         Optional<String> cause =
                 cluster.process(node)
                         .awaitExit(mustHalt ? HALT_TIMEOUT : HALT_TIMEOUT.dividedBy(12));

@@ -59,7 +59,7 @@ public enum FaultKind {
      * Returns true if the fault can run on an engine. The Atomix engine has no membership changes.
      */
     public boolean isSupportedBy(LogEngine engine) {
-        return this != MEMBERSHIP || engine == LogEngine.PORTOLAN;
+        return this != MEMBERSHIP || engine == LogEngine.EMBEDDED;
     }
 
     /** Returns true if the fault needs the LD_PRELOAD library, and therefore a C compiler. */

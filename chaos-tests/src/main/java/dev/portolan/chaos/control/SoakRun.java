@@ -59,7 +59,7 @@ final class SoakRun {
     Outcome run() throws IOException, InterruptedException {
         try (ChaosCluster cluster =
                 new ChaosCluster(
-                        directory, LogEngine.PORTOLAN, new ProxyNetwork(), Optional.empty())) {
+                        directory, LogEngine.EMBEDDED, new ProxyNetwork(), Optional.empty())) {
             cluster.startAll();
             for (int node : cluster.nodes()) {
                 cluster.awaitReady(node, READY_TIMEOUT);

@@ -26,13 +26,13 @@ class ResumeTest {
     void skipsARoundOnlyIfItsLatestRunPassed(@TempDir Path directory) throws IOException {
         var file = new RoundResultsFile(directory.resolve("new/control.tsv"));
         file.append(killRound(), "commit");
-        assertThat(file.hasPassed(LogEngine.PORTOLAN, FaultKind.KILL, 1)).isTrue();
-        assertThat(file.hasPassed(LogEngine.PORTOLAN, FaultKind.KILL, 2)).isFalse();
-        assertThat(file.hasPassed(LogEngine.PORTOLAN, FaultKind.WIPE, 1)).isFalse();
+        assertThat(file.hasPassed(LogEngine.EMBEDDED, FaultKind.KILL, 1)).isTrue();
+        assertThat(file.hasPassed(LogEngine.EMBEDDED, FaultKind.KILL, 2)).isFalse();
+        assertThat(file.hasPassed(LogEngine.EMBEDDED, FaultKind.WIPE, 1)).isFalse();
         assertThat(file.hasPassed(LogEngine.ATOMIX, FaultKind.KILL, 1)).isFalse();
 
         file.append(killRound("a write\twas\nlost"), "commit");
-        assertThat(file.hasPassed(LogEngine.PORTOLAN, FaultKind.KILL, 1)).isFalse();
+        assertThat(file.hasPassed(LogEngine.EMBEDDED, FaultKind.KILL, 1)).isFalse();
     }
 
     @Test
@@ -47,7 +47,7 @@ class ResumeTest {
 
     private static RoundResult killRound(String... anomalies) {
         return new RoundResult(
-                LogEngine.PORTOLAN,
+                LogEngine.EMBEDDED,
                 FaultKind.KILL,
                 1,
                 0,

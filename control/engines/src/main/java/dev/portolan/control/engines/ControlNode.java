@@ -141,10 +141,11 @@ public final class ControlNode implements AutoCloseable {
                 options,
                 replica ->
                         switch (options.engine()) {
-                            case PORTOLAN ->
+                            case EMBEDDED ->
                                     RaftCommandLog.start(
                                             raftOptions(options), replica, fatalHandler);
-                            case ATOMIX ->
+                            case ETCD -> throw new IllegalStateException("this version has no etcd engine");
+ case ATOMIX ->
                                     AtomixCommandLog.start(
                                             atomixOptions(options), replica, fatalHandler);
                         });

@@ -1,4 +1,5 @@
 package dev.portolan.control.engines;
+import dev.portolan.control.engines.etcd.EtcdOptions;
 
 import dev.portolan.control.raft.peer.CredentialSource;
 import dev.portolan.control.store.state.RetentionLimits;
@@ -33,6 +34,8 @@ import java.util.function.Consumer;
  * @param engine the log implementation, which must be the same on all nodes
  * @param routes addresses to dial instead of the peers' advertised ones, for example behind NAT
  * @param keyFile the keyset that encrypts Secrets; it may appear and change while the node runs
+ * @param etcd the location of the state if the engine is {@link LogEngine#ETCD}, which uses neither
+ *     {@code dataDir}, {@code credentials}, {@code join}, {@code routes} nor the other {@code peers}
  */
 public record ControlOptions(
         String cluster,
@@ -49,8 +52,9 @@ public record ControlOptions(
         boolean join,
         LogEngine engine,
         List<NodeAddress> routes,
-        Optional<Path> keyFile) {
-    private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
+        Optional<Path> keyFile,
+ Optional<EtcdOptions> etcd) {
+ private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     public ControlOptions {
         peers = List.copyOf(peers);
@@ -77,9 +81,8 @@ public record ControlOptions(
                 clock,
                 Optional.empty(),
                 false,
-                LogEngine.PORTOLAN,
-                List.of(),
-                Optional.empty());
+                LogEngine.EMBEDDED,
+                List.of(), Optional.empty(), Optional.empty());
     }
 
     public ControlOptions withLimits(RetentionLimits newLimits) {
@@ -105,6 +108,14 @@ public record ControlOptions(
         return with(builder -> builder.engine = newEngine);
     }
 
+    /** Selects {@link LogEngine#ETCD} with the given etcd. */
+    public ControlOptions withEtcd(EtcdOptions location) {
+        return with(builder -> {
+            builder.engine = LogEngine.ETCD;
+            builder.etcd = Optional.of(location);
+        });
+    }
+
     public ControlOptions withRoutes(List<NodeAddress> newRoutes) {
         return with(builder -> builder.routes = newRoutes);
     }
@@ -123,6 +134,7 @@ public record ControlOptions(
         private LogEngine engine;
         private List<NodeAddress> routes;
         private Optional<Path> keyFile;
+ private Optional<EtcdOptions> etcd;
 
         private Builder(ControlOptions options) {
             this.electionTimeout = options.electionTimeout;
@@ -133,6 +145,7 @@ public record ControlOptions(
             this.engine = options.engine;
             this.routes = options.routes;
             this.keyFile = options.keyFile;
+ this.etcd = options.etcd;
         }
     }
 
@@ -154,6 +167,6 @@ public record ControlOptions(
                 builder.join,
                 builder.engine,
                 builder.routes,
-                builder.keyFile);
+                builder.keyFile, builder.etcd);
     }
 }

@@ -47,7 +47,7 @@ class ThreeNodesIT extends ResourceStoreContract {
     private LocalControlCluster cluster;
 
     LogEngine engine() {
-        return LogEngine.PORTOLAN;
+        return LogEngine.EMBEDDED;
     }
 
     @BeforeAll
