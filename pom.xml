@@ -100,6 +100,7 @@
     <jackson.version>2.22.4</jackson.version>
     <jackson3.version>3.2.3</jackson3.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kryo.version>4.0.3</kryo.version>
@@ -124,7 +125,7 @@
     <!-- Parts of 5.2.3 do not resolve; 5.2.0 is what fabric8 8.0.0 was released with. For the same
          reason the Vert.x BOM is not imported. -->
     <vertx-web.version>5.2.0</vertx-web.version>
-    <!-- grpc-java, the client in benchmarks and tests, and two of its dependencies, pinned for convergence. -->
+    <!-- grpc-java, the client in jetcd, benchmarks and tests, and two of its dependencies, pinned for convergence. -->
     <gson.version>2.14.0</gson.version>
     <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
     <grpc-java.version>1.83.0</grpc-java.version>
@@ -484,6 +485,26 @@
         <groupId>io.vavr</groupId>
         <artifactId>vavr</artifactId>
         <version>${vavr.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.etcd</groupId>
+        <artifactId>jetcd-core</artifactId>
+        <version>${jetcd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-core</artifactId>
+        <version>${grpc-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-netty</artifactId>
+        <version>${grpc-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-util</artifactId>
+        <version>${grpc-java.version}</version>
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
