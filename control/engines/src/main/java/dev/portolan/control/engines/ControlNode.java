@@ -1,4 +1,5 @@
 package dev.portolan.control.engines;
+import dev.portolan.control.engines.etcd.EtcdCommandLog;
 
 import dev.portolan.control.engines.atomix.AtomixCommandLog;
 import dev.portolan.control.engines.atomix.AtomixOptions;
@@ -90,10 +91,11 @@ public final class ControlNode implements AutoCloseable {
         StateMachineReplica replica = new StateMachineReplica(localState, snapshots);
         this.log = logFactory.apply(replica);
         this.cluster =
-                log instanceof RaftAdmin raftAdmin
-                        ? new DynamicControlCluster(
-                                raftAdmin, options.electionTimeout(), options.writeTimeout())
-                        : new StaticControlCluster(options, log.leadership());
+                switch (log) {
+ case RaftAdmin raftAdmin -> new DynamicControlCluster(raftAdmin, options.electionTimeout(), options.writeTimeout());
+ case EtcdCommandLog etcd -> etcd.cluster();
+ default -> new StaticControlCluster(options, log.leadership());
+ };
         this.proposer =
                 new CommandProposer(log, replica, options.nodeId().value(), options.writeTimeout());
         this.levelReporter =
@@ -133,7 +135,7 @@ public final class ControlNode implements AutoCloseable {
      *
      * @param fatalHandler called if continuing could lose or corrupt data; must end the process
      * @throws IllegalStateException if the data directory is in use, damaged or belongs to other
-     *     peers
+ * peers, or if etcd is unreachable or its prefix must not be used
      * @throws java.io.UncheckedIOException if the directory or the port cannot be used
      */
     public static ControlNode start(ControlOptions options, FatalHandler fatalHandler) {
@@ -144,7 +146,7 @@ public final class ControlNode implements AutoCloseable {
                             case EMBEDDED ->
                                     RaftCommandLog.start(
                                             raftOptions(options), replica, fatalHandler);
-                            case ETCD -> throw new IllegalStateException("this version has no etcd engine");
+                            case ETCD -> EtcdCommandLog.start(options.forEtcd(), replica, fatalHandler);
  case ATOMIX ->
                                     AtomixCommandLog.start(
                                             atomixOptions(options), replica, fatalHandler);
@@ -331,7 +333,7 @@ public final class ControlNode implements AutoCloseable {
                 proposer.propose(new StoreCommand.BeginTerm(term));
                 proposeLimits();
                 if (cluster instanceof DynamicControlCluster dynamicCluster) {
-                    dynamicCluster.updateSelfAddress(selfAddress());
+                    dynamicCluster.updateSelfAddress(options.self());
                 }
                 LOG.info("node={} leading=true term={}", options.nodeId(), term.value());
                 leadership.set(electedTerm);
@@ -350,12 +352,7 @@ public final class ControlNode implements AutoCloseable {
         }
     }
 
-    private NodeAddress selfAddress() {
-        return options.peers().stream()
-                .filter(peer -> peer.node().equals(options.nodeId()))
-                .findFirst()
-                .orElseThrow();
-    }
+    
 
     /**
      * Replicates this node's configured limits on the watch history and on request deduplication,

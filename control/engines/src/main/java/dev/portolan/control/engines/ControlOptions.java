@@ -1,4 +1,5 @@
 package dev.portolan.control.engines;
+import dev.portolan.control.engines.etcd.EtcdNodeOptions;
 import dev.portolan.control.engines.etcd.EtcdOptions;
 
 import dev.portolan.control.raft.peer.CredentialSource;
@@ -36,6 +37,7 @@ import java.util.function.Consumer;
  * @param keyFile the keyset that encrypts Secrets; it may appear and change while the node runs
  * @param etcd the location of the state if the engine is {@link LogEngine#ETCD}, which uses neither
  *     {@code dataDir}, {@code credentials}, {@code join}, {@code routes} nor the other {@code peers}
+ * @param federationId the fingerprint of the federation's CA; an etcd prefix of another is refused
  */
 public record ControlOptions(
         String cluster,
@@ -53,7 +55,7 @@ public record ControlOptions(
         LogEngine engine,
         List<NodeAddress> routes,
         Optional<Path> keyFile,
- Optional<EtcdOptions> etcd) {
+ Optional<EtcdOptions> etcd, Optional<String> federationId) {
  private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     public ControlOptions {
@@ -82,7 +84,7 @@ public record ControlOptions(
                 Optional.empty(),
                 false,
                 LogEngine.EMBEDDED,
-                List.of(), Optional.empty(), Optional.empty());
+                List.of(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public ControlOptions withLimits(RetentionLimits newLimits) {
@@ -116,12 +118,27 @@ public record ControlOptions(
         });
     }
 
+    public ControlOptions withFederationId(String id) {
+        return with(builder -> builder.federationId = Optional.of(id));
+    }
+
     public ControlOptions withRoutes(List<NodeAddress> newRoutes) {
         return with(builder -> builder.routes = newRoutes);
     }
 
     public ControlOptions withKeyFile(Path file) {
         return with(builder -> builder.keyFile = Optional.of(file));
+    }
+
+    /** Returns this node's entry in {@link #peers}. */
+    NodeAddress self() {
+        return peers.stream().filter(peer -> peer.node().equals(nodeId)).findFirst().orElseThrow();
+    }
+
+    EtcdNodeOptions forEtcd() {
+        return new EtcdNodeOptions(
+                etcd.orElseThrow(() -> new IllegalStateException("the etcd engine needs control.etcd.endpoints")),
+                cluster, federationId, self(), electionTimeout, clock);
     }
 
     /** The fields that a copy can change. */
@@ -135,6 +152,7 @@ public record ControlOptions(
         private List<NodeAddress> routes;
         private Optional<Path> keyFile;
  private Optional<EtcdOptions> etcd;
+ private Optional<String> federationId;
 
         private Builder(ControlOptions options) {
             this.electionTimeout = options.electionTimeout;
@@ -146,6 +164,7 @@ public record ControlOptions(
             this.routes = options.routes;
             this.keyFile = options.keyFile;
  this.etcd = options.etcd;
+ this.federationId = options.federationId;
         }
     }
 
@@ -167,6 +186,6 @@ public record ControlOptions(
                 builder.join,
                 builder.engine,
                 builder.routes,
-                builder.keyFile, builder.etcd);
+                builder.keyFile, builder.etcd, builder.federationId);
     }
 }

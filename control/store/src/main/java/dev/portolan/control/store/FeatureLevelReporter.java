@@ -14,9 +14,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A startup task that reports the highest {@link FeatureLevel}, or version of the state machine's
+ * A task that reports the highest {@link FeatureLevel}, or version of the state machine's
  * behavior, that this node supports. The last node to report raises the cluster's level to the
- * lowest one reported, which completes a rolling upgrade.
+ * lowest one reported, which completes a rolling upgrade. The task keeps checking, because the last
+ * old node may leave later, and a restore clears the reports.
  */
 public final class FeatureLevelReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelReporter.class);
@@ -46,7 +47,7 @@ public final class FeatureLevelReporter implements AutoCloseable {
         this.supportedLevel = supportedLevel;
     }
 
-    /** Starts reporting in the background, retrying until the report is committed. */
+    /** Starts reporting in the background. */
     public void start() {
         thread.start();
     }
@@ -58,14 +59,17 @@ public final class FeatureLevelReporter implements AutoCloseable {
 
     /**
      * Returns the next command to propose: first this node's report, then a raise of the level if
-     * possible. Returns empty when done.
+     * possible. Returns empty if there is nothing to do now.
      */
     Optional<StoreCommand> nextCommand() {
         FederationState current = state.get();
         if (!current.reportedLevel(self).equals(Optional.of(supportedLevel))) {
             return Optional.of(new StoreCommand.ReportLevel(self, supportedLevel));
         }
-        List<String> nodeNames = nodes.get();
+        if (current.level().includes(supportedLevel)) {
+return Optional.empty();
+}
+List<String> nodeNames = nodes.get();
         List<FeatureLevel> reports =
                 nodeNames.stream().flatMap(node -> current.reportedLevel(node).stream()).toList();
         return reports.stream()
@@ -77,12 +81,15 @@ public final class FeatureLevelReporter implements AutoCloseable {
 
     private void run() {
         try {
-            boolean isDone = false;
-            while (!isDone) {
+            while (!Thread.currentThread().isInterrupted()) {
                 try {
                     Optional<StoreCommand> command = nextCommand();
-                    command.ifPresent(proposer::propose);
-                    isDone = command.isEmpty();
+                    if (command.isEmpty()) {
+                        Thread.sleep(RETRY_DELAY);
+                        continue;
+                    }
+                    proposer.propose(command.get());
+                    LOG.info("node={} level={} active_level={}", self, supportedLevel, state.get().level());
                 } catch (StoreException e) {
                     LOG.info(
                             "node={} level={} reported=false cause=\"{}\"",
@@ -92,7 +99,6 @@ public final class FeatureLevelReporter implements AutoCloseable {
                     Thread.sleep(RETRY_DELAY);
                 }
             }
-            LOG.info("node={} level={} active_level={}", self, supportedLevel, state.get().level());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

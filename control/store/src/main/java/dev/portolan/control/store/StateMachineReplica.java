@@ -39,7 +39,8 @@ public final class StateMachineReplica implements StateMachine {
         this.snapshots = snapshots;
     }
 
-    FederationState state() {
+    /** Returns the latest applied state. */
+    public FederationState state() {
         return localState.state();
     }
 
@@ -78,13 +79,15 @@ public final class StateMachineReplica implements StateMachine {
     @Override
     public LogIndex restore(LogIndex index, byte[] snapshot) {
         StateSnapshotStore.LoadedSnapshot loadedSnapshot = snapshots.restore(index, snapshot);
-        localState.replace(loadedSnapshot.state());
-        pendingRequests.forEach((id, waiter) ->
-                loadedSnapshot
-                        .state()
-                        .resultOf(id)
-                        .ifPresent(result -> waiter.complete(new Completion(result, false))));
+        install(loadedSnapshot.state());
         return loadedSnapshot.index();
+    }
+
+    /** Replaces the state as {@link #restore} does, for an engine that stores snapshots itself. */
+    public void install(FederationState state) {
+        localState.replace(state);
+        pendingRequests.forEach((id, waiter) ->
+                state.resultOf(id).ifPresent(result -> waiter.complete(new Completion(result, false))));
     }
 
     @Override

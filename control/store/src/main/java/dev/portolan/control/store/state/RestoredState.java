@@ -38,6 +38,9 @@ import java.util.stream.Collectors;
  *   <li><b>Reservations, limits and the feature level</b> are kept. Nodes report their levels
  *       again.
  * </ul>
+ *
+ * <p>Every node of the etcd engine applies {@link #from} to recover from a restored etcd, so a change
+ * to its result needs a {@link FeatureLevel}.
  */
 public final class RestoredState {
     /**
