@@ -271,7 +271,7 @@ class ArchitectureTest {
         "control.engines.leader, model|control.(raft.(peer|wire)|store.log)",
         "control.engines.embedded, model|control.(raft|store.log|engines.(leader|membership))",
         "control.engines.etcd, model|control.(raft.disk|store|engines.leader)",
- "control.engines.atomix, model|control.(raft|store.log|engines.leader)"
+        "control.engines.atomix, model|control.(raft|store.log|engines.leader)"
     })
     void controlLayersHaveOnlyAllowedDependencies(String layer, String allowed) {
         noClasses()

@@ -1,11 +1,11 @@
 package dev.portolan.control.engines;
-import dev.portolan.control.engines.etcd.EtcdCommandLog;
 
 import dev.portolan.control.engines.atomix.AtomixCommandLog;
 import dev.portolan.control.engines.atomix.AtomixOptions;
 import dev.portolan.control.engines.embedded.RaftAdmin;
 import dev.portolan.control.engines.embedded.RaftCommandLog;
 import dev.portolan.control.engines.embedded.RaftOptions;
+import dev.portolan.control.engines.etcd.EtcdCommandLog;
 import dev.portolan.control.raft.RaftTiming;
 import dev.portolan.control.raft.disk.FatalHandler;
 import dev.portolan.control.store.CommandProposer;
@@ -32,7 +32,6 @@ import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.LeaseStore;
-import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.Namespace;
@@ -92,10 +91,12 @@ public final class ControlNode implements AutoCloseable {
         this.log = logFactory.apply(replica);
         this.cluster =
                 switch (log) {
- case RaftAdmin raftAdmin -> new DynamicControlCluster(raftAdmin, options.electionTimeout(), options.writeTimeout());
- case EtcdCommandLog etcd -> etcd.cluster();
- default -> new StaticControlCluster(options, log.leadership());
- };
+                    case RaftAdmin raftAdmin ->
+                            new DynamicControlCluster(
+                                    raftAdmin, options.electionTimeout(), options.writeTimeout());
+                    case EtcdCommandLog etcd -> etcd.cluster();
+                    default -> new StaticControlCluster(options, log.leadership());
+                };
         this.proposer =
                 new CommandProposer(log, replica, options.nodeId().value(), options.writeTimeout());
         this.levelReporter =
@@ -135,7 +136,7 @@ public final class ControlNode implements AutoCloseable {
      *
      * @param fatalHandler called if continuing could lose or corrupt data; must end the process
      * @throws IllegalStateException if the data directory is in use, damaged or belongs to other
- * peers, or if etcd is unreachable or its prefix must not be used
+     *     peers, or if etcd is unreachable or its prefix must not be used
      * @throws java.io.UncheckedIOException if the directory or the port cannot be used
      */
     public static ControlNode start(ControlOptions options, FatalHandler fatalHandler) {
@@ -146,8 +147,9 @@ public final class ControlNode implements AutoCloseable {
                             case EMBEDDED ->
                                     RaftCommandLog.start(
                                             raftOptions(options), replica, fatalHandler);
-                            case ETCD -> EtcdCommandLog.start(options.forEtcd(), replica, fatalHandler);
- case ATOMIX ->
+                            case ETCD ->
+                                    EtcdCommandLog.start(options.forEtcd(), replica, fatalHandler);
+                            case ATOMIX ->
                                     AtomixCommandLog.start(
                                             atomixOptions(options), replica, fatalHandler);
                         });
@@ -351,8 +353,6 @@ public final class ControlNode implements AutoCloseable {
             }
         }
     }
-
-    
 
     /**
      * Replicates this node's configured limits on the watch history and on request deduplication,

@@ -1,7 +1,7 @@
 package dev.portolan.control.engines;
+
 import dev.portolan.control.engines.etcd.EtcdNodeOptions;
 import dev.portolan.control.engines.etcd.EtcdOptions;
-
 import dev.portolan.control.raft.peer.CredentialSource;
 import dev.portolan.control.store.state.RetentionLimits;
 import dev.portolan.model.control.NodeAddress;
@@ -36,7 +36,8 @@ import java.util.function.Consumer;
  * @param routes addresses to dial instead of the peers' advertised ones, for example behind NAT
  * @param keyFile the keyset that encrypts Secrets; it may appear and change while the node runs
  * @param etcd the location of the state if the engine is {@link LogEngine#ETCD}, which uses neither
- *     {@code dataDir}, {@code credentials}, {@code join}, {@code routes} nor the other {@code peers}
+ *     {@code dataDir}, {@code credentials}, {@code join}, {@code routes} nor the other {@code
+ *     peers}
  * @param federationId the fingerprint of the federation's CA; an etcd prefix of another is refused
  */
 public record ControlOptions(
@@ -55,8 +56,9 @@ public record ControlOptions(
         LogEngine engine,
         List<NodeAddress> routes,
         Optional<Path> keyFile,
- Optional<EtcdOptions> etcd, Optional<String> federationId) {
- private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
+        Optional<EtcdOptions> etcd,
+        Optional<String> federationId) {
+    private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     public ControlOptions {
         peers = List.copyOf(peers);
@@ -84,7 +86,10 @@ public record ControlOptions(
                 Optional.empty(),
                 false,
                 LogEngine.EMBEDDED,
-                List.of(), Optional.empty(), Optional.empty(), Optional.empty());
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public ControlOptions withLimits(RetentionLimits newLimits) {
@@ -137,8 +142,13 @@ public record ControlOptions(
 
     EtcdNodeOptions forEtcd() {
         return new EtcdNodeOptions(
-                etcd.orElseThrow(() -> new IllegalStateException("the etcd engine needs control.etcd.endpoints")),
-                cluster, federationId, self(), electionTimeout, clock);
+                etcd.orElseThrow(() ->
+                        new IllegalStateException("the etcd engine needs control.etcd.endpoints")),
+                cluster,
+                federationId,
+                self(),
+                electionTimeout,
+                clock);
     }
 
     /** The fields that a copy can change. */
@@ -151,8 +161,8 @@ public record ControlOptions(
         private LogEngine engine;
         private List<NodeAddress> routes;
         private Optional<Path> keyFile;
- private Optional<EtcdOptions> etcd;
- private Optional<String> federationId;
+        private Optional<EtcdOptions> etcd;
+        private Optional<String> federationId;
 
         private Builder(ControlOptions options) {
             this.electionTimeout = options.electionTimeout;
@@ -163,8 +173,8 @@ public record ControlOptions(
             this.engine = options.engine;
             this.routes = options.routes;
             this.keyFile = options.keyFile;
- this.etcd = options.etcd;
- this.federationId = options.federationId;
+            this.etcd = options.etcd;
+            this.federationId = options.federationId;
         }
     }
 
@@ -186,6 +196,8 @@ public record ControlOptions(
                 builder.join,
                 builder.engine,
                 builder.routes,
-                builder.keyFile, builder.etcd, builder.federationId);
+                builder.keyFile,
+                builder.etcd,
+                builder.federationId);
     }
 }

@@ -227,7 +227,8 @@ public final class LocalEtcdCluster implements AutoCloseable {
             List<Integer> ports = Files.readAllLines(file).stream().map(Integer::valueOf).toList();
             if (ports.size() != size * PORTS_PER_MEMBER) {
                 throw new IllegalStateException(
-                        directory + " holds an etcd cluster of another size: use another directory");
+                        directory
+                                + " holds an etcd cluster of another size: use another directory");
             }
             return ports;
         } catch (IOException e) {

@@ -3,7 +3,7 @@ package dev.portolan.control.engines;
 /** Runs the tests of {@link ThreeNodesIT} on the Atomix engine. */
 class ThreeNodesOnAtomixIT extends ThreeNodesIT {
     @Override
-    LogEngine engine() {
-        return LogEngine.ATOMIX;
+    ControlOptions configure(ControlOptions options) {
+        return options.withEngine(LogEngine.ATOMIX);
     }
 }

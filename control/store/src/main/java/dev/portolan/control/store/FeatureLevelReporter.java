@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A task that reports the highest {@link FeatureLevel}, or version of the state machine's
- * behavior, that this node supports. The last node to report raises the cluster's level to the
- * lowest one reported, which completes a rolling upgrade. The task keeps checking, because the last
- * old node may leave later, and a restore clears the reports.
+ * A task that reports the highest {@link FeatureLevel}, or version of the state machine's behavior,
+ * that this node supports. The last node to report raises the cluster's level to the lowest one
+ * reported, which completes a rolling upgrade. The task keeps checking, because the last old node
+ * may leave later, and a restore clears the reports.
  */
 public final class FeatureLevelReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelReporter.class);
@@ -67,9 +67,9 @@ public final class FeatureLevelReporter implements AutoCloseable {
             return Optional.of(new StoreCommand.ReportLevel(self, supportedLevel));
         }
         if (current.level().includes(supportedLevel)) {
-return Optional.empty();
-}
-List<String> nodeNames = nodes.get();
+            return Optional.empty();
+        }
+        List<String> nodeNames = nodes.get();
         List<FeatureLevel> reports =
                 nodeNames.stream().flatMap(node -> current.reportedLevel(node).stream()).toList();
         return reports.stream()
@@ -89,7 +89,11 @@ List<String> nodeNames = nodes.get();
                         continue;
                     }
                     proposer.propose(command.get());
-                    LOG.info("node={} level={} active_level={}", self, supportedLevel, state.get().level());
+                    LOG.info(
+                            "node={} level={} active_level={}",
+                            self,
+                            supportedLevel,
+                            state.get().level());
                 } catch (StoreException e) {
                     LOG.info(
                             "node={} level={} reported=false cause=\"{}\"",

@@ -87,7 +87,8 @@ public final class StateMachineReplica implements StateMachine {
     public void install(FederationState state) {
         localState.replace(state);
         pendingRequests.forEach((id, waiter) ->
-                state.resultOf(id).ifPresent(result -> waiter.complete(new Completion(result, false))));
+                state.resultOf(id)
+                        .ifPresent(result -> waiter.complete(new Completion(result, false))));
     }
 
     @Override

@@ -27,6 +27,12 @@ public final class RecordingWatchListener implements WatchListener {
         closed.complete(reason);
     }
 
+    /** Waits until the watch ends, and returns the reason. */
+    public StoreException awaitClosed() {
+        Awaitility.await().atMost(TIMEOUT).until(closed::isDone);
+        return closed.join();
+    }
+
     public List<WatchEvent> await(int count) {
         Awaitility.await().atMost(TIMEOUT).until(() -> events.size() >= count);
         return List.copyOf(events);

@@ -7,6 +7,7 @@ import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RestoredState;
 import dev.portolan.control.store.state.StateFormatException;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -19,10 +20,11 @@ public final class EtcdBackups {
     private EtcdBackups() {}
 
     /**
-     * Restores a backup into an unused prefix. Any number of nodes can start on it afterwards; until
-     * then, they refuse the prefix.
+     * Restores a backup into an unused prefix. Any number of nodes can start on it afterwards;
+     * until then, they refuse the prefix.
      *
-     * @param age the age of the backup, which determines how far the revision jumps; see {@link RestoredState}
+     * @param age the age of the backup, which determines how far the revision jumps; see {@link
+     *     RestoredState}
      * @return the initial state of the new cluster
      * @throws BackupException if the prefix is in use or etcd fails
      */
@@ -30,10 +32,17 @@ public final class EtcdBackups {
         FederationState state = RestoredState.from(backup.state(), age);
         Instant now = backup.metadata().takenAt().plus(age);
         EtcdKeys keys = new EtcdKeys(options.prefix());
-        if (use(options, etcd -> EtcdIdentity.create(etcd, keys, backup.metadata().cluster(), state, now)).isEmpty()) {
+        if (use(
+                        options,
+                        etcd ->
+                                EtcdIdentity.create(
+                                        etcd, keys, backup.metadata().cluster(), state, now))
+                .isEmpty()) {
             throw new BackupException(
-                    ("the etcd prefix %s is not empty: a restore starts a new control cluster. Choose"
-                            + " another prefix, or stop all nodes and run etcdctl del --prefix %s").formatted(keys.prefix(), keys.root()));
+                    ("the etcd prefix %s is not empty: a restore starts a new control cluster."
+                         + " Choose another prefix, or stop all nodes and run etcdctl del --prefix"
+                         + " %s")
+                            .formatted(keys.prefix(), keys.root()));
         }
         return state;
     }
@@ -45,24 +54,42 @@ public final class EtcdBackups {
      */
     public static Backup read(EtcdOptions options, InstantSource clock) {
         EtcdKeys keys = new EtcdKeys(options.prefix());
-        return use(options, etcd -> {
-            Instant takenAt = clock.instant();
-            EtcdIdentity identity = EtcdIdentity.read(etcd, keys).orElseThrow(() ->
-                    new BackupException("the etcd prefix " + keys.prefix() + " holds no federation: check control.etcd"));
-            LoadedLog loaded = LoadedLog.read(etcd, keys);
-            LogIndex index = new LogIndex(loaded.cursor().position().index());
-            FederationState state = loaded.state();
-            return new Backup(new BackupMetadata(identity.cluster(), takenAt, true, index, index, state.revision(), state.size()), state);
-        });
+        return use(
+                options,
+                etcd -> {
+                    Instant takenAt = clock.instant();
+                    EtcdIdentity identity =
+                            EtcdIdentity.read(etcd, keys)
+                                    .orElseThrow(() ->
+                                            new BackupException(
+                                                    "the etcd prefix "
+                                                            + keys.prefix()
+                                                            + " holds no federation: check"
+                                                            + " control.etcd"));
+                    LoadedLog loaded = LoadedLog.read(etcd, keys);
+                    LogIndex index = new LogIndex(loaded.cursor().position().index());
+                    FederationState state = loaded.state();
+                    return new Backup(
+                            new BackupMetadata(
+                                    identity.cluster(),
+                                    takenAt,
+                                    true,
+                                    index,
+                                    index,
+                                    state.revision(),
+                                    state.size()),
+                            state);
+                });
     }
 
     private static <T> T use(EtcdOptions options, Function<EtcdConnection, T> action) {
         try {
-            return new EtcdEndpoints(options, TIMEOUT).connectPatiently(etcd -> {
-                try (etcd) {
-                    return action.apply(etcd);
-                }
-            });
+            return new EtcdEndpoints(options, TIMEOUT)
+                    .connectPatiently(etcd -> {
+                        try (etcd) {
+                            return action.apply(etcd);
+                        }
+                    });
         } catch (IllegalStateException | StateFormatException e) {
             throw new BackupException(String.valueOf(e.getMessage()), e);
         }

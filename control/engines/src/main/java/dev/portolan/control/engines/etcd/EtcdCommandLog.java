@@ -10,6 +10,7 @@ import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoreException.Reason;
+
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -22,8 +23,8 @@ import java.util.concurrent.TimeoutException;
  * The command log in etcd. Every node appends for itself and applies what it watches; the leader
  * matters only to the control loops and for snapshots. Nodes keep nothing on disk.
  *
- * <p>The commands of one group commit share a {@link LogIndex}. Indexes, unlike revisions and terms,
- * go back if etcd is restored. See docs/decisions/0020-etcd-engine.md.
+ * <p>The commands of one group commit share a {@link LogIndex}. Indexes, unlike revisions and
+ * terms, go back if etcd is restored. See docs/decisions/0020-etcd-engine.md.
  */
 public final class EtcdCommandLog implements DurableLog {
     private final EtcdNodeOptions options;
@@ -34,41 +35,69 @@ public final class EtcdCommandLog implements DurableLog {
     private final SnapshotLoop snapshots;
     private final LogIndex loadedIndex;
     private final ReadIndexBatcher reads =
-            new ReadIndexBatcher(() -> CompletableFuture.supplyAsync(this::catchUpWithHead, Thread::startVirtualThread));
+            new ReadIndexBatcher(() ->
+                    CompletableFuture.supplyAsync(
+                            this::catchUpWithHead, Thread::startVirtualThread));
     private volatile boolean closed;
 
-    private EtcdCommandLog(EtcdNodeOptions options, StateMachineReplica stateMachine, FatalHandler fatalHandler) {
+    private EtcdCommandLog(
+            EtcdNodeOptions options, StateMachineReplica stateMachine, FatalHandler fatalHandler) {
         this.options = options;
         // Only the newest candidate waits while a snapshot is being written.
         BlockingQueue<SnapshotLoop.Candidate> candidates = new ArrayBlockingQueue<>(1);
-        var synchronizer = new LogSynchronizer(options, stateMachine, (position, state) -> {
-            candidates.clear();
-            candidates.add(new SnapshotLoop.Candidate(position, state));
-        });
+        var synchronizer =
+                new LogSynchronizer(
+                        options,
+                        stateMachine,
+                        (position, state) -> {
+                            candidates.clear();
+                            candidates.add(new SnapshotLoop.Candidate(position, state));
+                        });
         var endpoints = new EtcdEndpoints(options.etcd(), options.leaseDuration());
-        this.session = endpoints.connectPatiently(etcd -> {
-            synchronizer.synchronize(etcd);
-            return new EtcdSession(etcd, synchronizer.position());
-        });
+        this.session =
+                endpoints.connectPatiently(etcd -> {
+                    synchronizer.synchronize(etcd);
+                    return new EtcdSession(etcd, synchronizer.position());
+                });
         this.loadedIndex = appliedIndex();
         this.election = new LeaseElection(options, session, fatalHandler);
-        this.follower = new LogFollower(endpoints, options.keys(), synchronizer, session, election::checkTerm, fatalHandler);
+        this.follower =
+                new LogFollower(
+                        endpoints,
+                        options.keys(),
+                        synchronizer,
+                        session,
+                        election::checkTerm,
+                        fatalHandler);
         this.writer = new GroupCommitWriter(session, options.keys(), options.clock(), fatalHandler);
-        this.snapshots = new SnapshotLoop(session, options.keys(), candidates, () -> leadership().leaderTerm().isPresent(), fatalHandler);
+        this.snapshots =
+                new SnapshotLoop(
+                        session,
+                        options.keys(),
+                        candidates,
+                        () -> leadership().leaderTerm().isPresent(),
+                        fatalHandler);
     }
 
     /**
      * Connects to etcd, sets up the prefix if it is unused, and loads the state.
      *
      * @param fatalHandler called if this node can no longer follow the log; must end the process
-     * @throws IllegalStateException if etcd is unreachable or must not be used; the message says what to do
+     * @throws IllegalStateException if etcd is unreachable or must not be used; the message says
+     *     what to do
      */
-    public static EtcdCommandLog start(EtcdNodeOptions options, StateMachineReplica stateMachine, FatalHandler fatalHandler) {
+    public static EtcdCommandLog start(
+            EtcdNodeOptions options, StateMachineReplica stateMachine, FatalHandler fatalHandler) {
         EtcdCommandLog log;
         try {
             log = new EtcdCommandLog(options, stateMachine, fatalHandler);
         } catch (StateFormatException e) {
-            throw new IllegalStateException("cannot load the state under the etcd prefix " + options.etcd().prefix() + ": " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    "cannot load the state under the etcd prefix "
+                            + options.etcd().prefix()
+                            + ": "
+                            + e.getMessage(),
+                    e);
         }
         try {
             log.follower.start();
@@ -97,19 +126,28 @@ public final class EtcdCommandLog implements DurableLog {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (!closed) {
             try {
-                return new LogIndex(reads.readIndex().get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+                return new LogIndex(
+                        reads.readIndex()
+                                .get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof EtcdException cause)) {
                     throw new IllegalStateException("cannot read the head of the log", e);
                 }
-                if (cause.kind() == EtcdException.Kind.DENIED || System.nanoTime() - deadlineNanos >= 0) {
+                if (cause.kind() == EtcdException.Kind.DENIED
+                        || System.nanoTime() - deadlineNanos >= 0) {
                     throw new StoreException(Reason.UNAVAILABLE, cause.reason(), cause);
                 }
             } catch (TimeoutException e) {
-                throw new StoreException(Reason.UNAVAILABLE, session.connection().isOpen() ? "etcd did not confirm the read in time" : session.outage(), e);
+                throw new StoreException(
+                        Reason.UNAVAILABLE,
+                        session.connection().isOpen()
+                                ? "etcd did not confirm the read in time"
+                                : session.outage(),
+                        e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new StoreException(Reason.UNAVAILABLE, "interrupted while waiting for etcd", e);
+                throw new StoreException(
+                        Reason.UNAVAILABLE, "interrupted while waiting for etcd", e);
             }
         }
         throw new StoreException(Reason.CLOSED, "the log is closed");

@@ -1,7 +1,9 @@
 package dev.portolan.control.engines.etcd;
 
 import static dev.portolan.control.engines.etcd.EtcdTransaction.bytes;
+
 import com.google.common.collect.Comparators;
+
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KeyValue;
@@ -14,6 +16,9 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.grpc.Status;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +38,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A jetcd client for one etcd member. Calls block with a timeout, reads are linearizable, and
@@ -54,7 +58,11 @@ final class EtcdConnection implements AutoCloseable {
     /** The keys that a request returned, with etcd's revision and IDs at that time. */
     record Result(List<EtcdValue> values, long revision, long clusterId, long memberId) {
         Result(List<KeyValue> values, Response.Header header) {
-            this(values.stream().map(EtcdValue::new).toList(), header.getRevision(), header.getClusterId(), header.getMemberId());
+            this(
+                    values.stream().map(EtcdValue::new).toList(),
+                    header.getRevision(),
+                    header.getClusterId(),
+                    header.getMemberId());
         }
 
         Optional<EtcdValue> first() {
@@ -108,13 +116,18 @@ final class EtcdConnection implements AutoCloseable {
         return get(key, GetOption.DEFAULT, timeout);
     }
 
-    /** Reads a key as {@link #get}, but allows for the time that a new connection or a large value takes. */
+    /**
+     * Reads a key as {@link #get}, but allows for the time that a new connection or a large value
+     * takes.
+     */
     Result getPatiently(String key) {
         return get(key, GetOption.DEFAULT, writeTimeout());
     }
 
     boolean contains(String key) {
-        return get(key, GetOption.builder().withKeysOnly(true).build(), timeout).first().isPresent();
+        return get(key, GetOption.builder().withKeysOnly(true).build(), timeout)
+                .first()
+                .isPresent();
     }
 
     /** Reads a few small keys with a common prefix. */
@@ -129,45 +142,66 @@ final class EtcdConnection implements AutoCloseable {
 
     /** Returns the first key in {@code [from, to)}. As in etcd, a NUL stands for no bound. */
     Optional<String> firstKey(String from, String to) {
-        GetOption range = GetOption.builder().withRange(bytes(to)).withKeysOnly(true).withLimit(1).build();
+        GetOption range =
+                GetOption.builder().withRange(bytes(to)).withKeysOnly(true).withLimit(1).build();
         return get(from, range, RANGE_TIMEOUT).first().map(EtcdValue::key);
     }
 
     /** Returns the keys that the transaction read, or empty if a condition failed. */
     Optional<Result> commit(EtcdTransaction transaction) {
         TxnResponse response = call(() -> transaction.sendTo(client.getKVClient()), writeTimeout());
-        List<KeyValue> read = response.getGetResponses().stream().flatMap(get -> get.getKvs().stream()).toList();
-        return response.isSucceeded() ? Optional.of(new Result(read, response.getHeader())) : Optional.empty();
+        List<KeyValue> read =
+                response.getGetResponses().stream().flatMap(get -> get.getKvs().stream()).toList();
+        return response.isSucceeded()
+                ? Optional.of(new Result(read, response.getHeader()))
+                : Optional.empty();
     }
 
     /** Discards the versions before a revision, of all keys in etcd. */
     void compact(long revision) {
-        call(() -> client.getKVClient().compact(revision).exceptionallyCompose(error ->
-                        Status.fromThrowable(error).getCode() == Status.Code.OUT_OF_RANGE // already compacted
-                                ? CompletableFuture.completedFuture(null)
-                                : CompletableFuture.failedFuture(error)).thenApply(_ -> true),
+        call(
+                () ->
+                        client.getKVClient()
+                                .compact(revision)
+                                .exceptionallyCompose(error ->
+                                        Status.fromThrowable(error).getCode()
+                                                        == Status.Code
+                                                                .OUT_OF_RANGE // already compacted
+                                                ? CompletableFuture.completedFuture(null)
+                                                : CompletableFuture.failedFuture(error))
+                                .thenApply(_ -> true),
                 RANGE_TIMEOUT);
     }
 
     long grantLease(Duration timeToLive) {
-        return call(() -> client.getLeaseClient().grant(timeToLive.toSeconds()), writeTimeout()).getID();
+        return call(() -> client.getLeaseClient().grant(timeToLive.toSeconds()), writeTimeout())
+                .getID();
     }
 
     /** Renews a lease, and returns false if it has expired. */
     boolean renewLease(long lease) {
-        return call(() -> client.getLeaseClient().keepAliveOnce(lease).thenApply(_ -> true)
-                        .exceptionallyCompose(error ->
-                                String.valueOf(error.getMessage()).contains("lease not found")
-                                        ? CompletableFuture.completedFuture(false)
-                                        : CompletableFuture.failedFuture(error)),
+        return call(
+                () ->
+                        client.getLeaseClient()
+                                .keepAliveOnce(lease)
+                                .thenApply(_ -> true)
+                                .exceptionallyCompose(error ->
+                                        String.valueOf(error.getMessage())
+                                                        .contains("lease not found")
+                                                ? CompletableFuture.completedFuture(false)
+                                                : CompletableFuture.failedFuture(error)),
                 timeout);
     }
 
     /** Returns empty if etcd does not reveal its Raft log to this client. */
     Optional<RaftStatus> raftStatus() {
         try {
-            StatusResponse status = call(() -> client.getMaintenanceClient().statusMember(endpoint.toString()), writeTimeout());
-            return Optional.of(new RaftStatus(status.getHeader().getMemberId(), status.getRaftIndex()))
+            StatusResponse status =
+                    call(
+                            () -> client.getMaintenanceClient().statusMember(endpoint.toString()),
+                            writeTimeout());
+            return Optional.of(
+                            new RaftStatus(status.getHeader().getMemberId(), status.getRaftIndex()))
                     .filter(raft -> raft.raftIndex() > 0);
         } catch (EtcdException e) {
             if (e.kind() == EtcdException.Kind.DENIED) {
@@ -179,23 +213,43 @@ final class EtcdConnection implements AutoCloseable {
 
     /** Starts this connection's only watch, on the writes under a prefix after a revision. */
     void watch(String prefix, long afterRevision) {
-        WatchOption option = WatchOption.builder().isPrefix(true).withRevision(afterRevision + 1).withPrevKV(true).withNoDelete(true).build();
-        Watch.Listener listener = Watch.listener(
-                response -> enqueue(response.getEvents()),
-                error -> fail(EtcdException.of(endpoint, error)),
-                () -> fail(EtcdException.unavailable("etcd at " + endpoint + " ended the watch")));
-        var _ = call(() -> CompletableFuture.completedFuture(client.getWatchClient().watch(bytes(prefix), option, listener)), timeout);
+        WatchOption option =
+                WatchOption.builder()
+                        .isPrefix(true)
+                        .withRevision(afterRevision + 1)
+                        .withPrevKV(true)
+                        .withNoDelete(true)
+                        .build();
+        Watch.Listener listener =
+                Watch.listener(
+                        response -> enqueue(response.getEvents()),
+                        error -> fail(EtcdException.of(endpoint, error)),
+                        () ->
+                                fail(
+                                        EtcdException.unavailable(
+                                                "etcd at " + endpoint + " ended the watch")));
+        var _ =
+                call(
+                        () ->
+                                CompletableFuture.completedFuture(
+                                        client.getWatchClient()
+                                                .watch(bytes(prefix), option, listener)),
+                        timeout);
     }
 
     /** Returns the next watched writes, in whole transactions, or none if the wait ends first. */
     List<Change> nextChanges(Duration wait) throws InterruptedException {
-        List<WatchEvent> events = Objects.requireNonNullElse(watchBacklog.poll(wait.toNanos(), TimeUnit.NANOSECONDS), List.of());
+        List<WatchEvent> events =
+                Objects.requireNonNullElse(
+                        watchBacklog.poll(wait.toNanos(), TimeUnit.NANOSECONDS), List.of());
         requireOpen();
         watchBacklogBytes.addAndGet(-sizeOf(events));
         return events.stream()
-                .map(event -> new Change(
-                        new EtcdValue(event.getKeyValue()),
-                        Optional.of(new EtcdValue(event.getPrevKV())).filter(previous -> previous.version() > 0)))
+                .map(event ->
+                        new Change(
+                                new EtcdValue(event.getKeyValue()),
+                                Optional.of(new EtcdValue(event.getPrevKV()))
+                                        .filter(previous -> previous.version() > 0)))
                 .toList();
     }
 
@@ -236,7 +290,10 @@ final class EtcdConnection implements AutoCloseable {
     }
 
     private static long sizeOf(List<WatchEvent> events) {
-        return events.stream().mapToLong(event -> WATCH_EVENT_OVERHEAD_BYTES + event.getKeyValue().getValue().size()).sum();
+        return events.stream()
+                .mapToLong(
+                        event -> WATCH_EVENT_OVERHEAD_BYTES + event.getKeyValue().getValue().size())
+                .sum();
     }
 
     private Result get(String key, GetOption option, Duration limit) {
@@ -263,11 +320,15 @@ final class EtcdConnection implements AutoCloseable {
         } catch (ExecutionException | CancellationException e) {
             requireOpen();
             EtcdException cause = EtcdException.of(endpoint, e);
-            boolean isAnswer = cause.kind() == EtcdException.Kind.NO_SPACE || cause.kind() == EtcdException.Kind.DENIED;
+            boolean isAnswer =
+                    cause.kind() == EtcdException.Kind.NO_SPACE
+                            || cause.kind() == EtcdException.Kind.DENIED;
             throw isAnswer ? cause : fail(cause);
         } catch (TimeoutException e) {
-            throw fail(EtcdException.unavailable(
-                    "etcd at %s did not answer within %d s; it may have no quorum".formatted(endpoint, limit.toSeconds())));
+            throw fail(
+                    EtcdException.unavailable(
+                            "etcd at %s did not answer within %d s; it may have no quorum"
+                                    .formatted(endpoint, limit.toSeconds())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw EtcdException.unavailable("interrupted while waiting for etcd");

@@ -1,11 +1,13 @@
 package dev.portolan.control.engines.etcd;
 
 import com.google.common.collect.Maps;
+
 import dev.portolan.model.control.ControlCluster;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoreException.Reason;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
@@ -26,7 +28,8 @@ final class EtcdControlCluster implements ControlCluster {
     private final EtcdSession session;
     private final Supplier<LeasedKeys> lastSeen;
 
-    EtcdControlCluster(EtcdNodeOptions options, EtcdSession session, Supplier<LeasedKeys> lastSeen) {
+    EtcdControlCluster(
+            EtcdNodeOptions options, EtcdSession session, Supplier<LeasedKeys> lastSeen) {
         this.options = options;
         this.session = session;
         this.lastSeen = lastSeen;
@@ -45,12 +48,18 @@ final class EtcdControlCluster implements ControlCluster {
 
     @Override
     public Outcome add(NodeAddress node) {
-        return new Refused(Refused.Reason.UNSAFE, "on the etcd engine, a node joins by itself: start it with the same control.etcd and api.pki");
+        return new Refused(
+                Refused.Reason.UNSAFE,
+                "on the etcd engine, a node joins by itself: start it with the same control.etcd"
+                        + " and api.pki");
     }
 
     @Override
     public Outcome remove(NodeName node, boolean force) {
-        return new Refused(Refused.Reason.UNSAFE, "on the etcd engine, a node leaves by itself: stop it, and it is gone when its lease expires");
+        return new Refused(
+                Refused.Reason.UNSAFE,
+                "on the etcd engine, a node leaves by itself: stop it, and it is gone when its"
+                        + " lease expires");
     }
 
     /** Moves the leader key to the target's lease. The target notices, and begins a term. */
@@ -64,12 +73,18 @@ final class EtcdControlCluster implements ControlCluster {
             // The node that registered last is least likely to be the next of a rolling restart.
             Optional<EtcdValue> successor =
                     current.nodes().entrySet().stream()
-                            .filter(node -> target.map(node.getKey()::equals).orElse(!current.leaderName().equals(Optional.of(node.getKey()))))
+                            .filter(node ->
+                                    target.map(node.getKey()::equals)
+                                            .orElse(
+                                                    !current.leaderName()
+                                                            .equals(Optional.of(node.getKey()))))
                             .map(Map.Entry::getValue)
                             .max(Comparator.comparingLong(EtcdValue::modRevision));
             if (successor.isEmpty()) {
                 return target.isPresent()
-                        ? new Refused(Refused.Reason.UNKNOWN, "no node named " + target.get() + " is running; see portolan nodes")
+                        ? new Refused(
+                                Refused.Reason.UNKNOWN,
+                                "no node named " + target.get() + " is running; see portolan nodes")
                         : new Refused(Refused.Reason.UNSAFE, "no other node is running");
             }
             return transfer(current, successor.get());
@@ -82,18 +97,22 @@ final class EtcdControlCluster implements ControlCluster {
         NodeName name = LeasedKeys.addressIn(successor).node();
         String leaderKey = options.keys().leader();
         Optional<EtcdConnection.Result> handedOver =
-                session.connection().commit(
-                        new EtcdTransaction()
-                                .ifUnchanged(leaderKey, current.leaderModRevision())
-                                .ifUnchanged(successor.key(), successor.modRevision())
-                                .put(leaderKey, name.value(), successor.lease()));
+                session.connection()
+                        .commit(
+                                new EtcdTransaction()
+                                        .ifUnchanged(leaderKey, current.leaderModRevision())
+                                        .ifUnchanged(successor.key(), successor.modRevision())
+                                        .put(leaderKey, name.value(), successor.lease()));
         if (handedOver.isEmpty()) {
-            return new Refused(Refused.Reason.BUSY, "the leader or the target has just changed: try again");
+            return new Refused(
+                    Refused.Reason.BUSY, "the leader or the target has just changed: try again");
         }
-        long deadlineNanos = System.nanoTime() + TRANSFER_TIMEOUT_LEASES * options.leaseDuration().toNanos();
+        long deadlineNanos =
+                System.nanoTime() + TRANSFER_TIMEOUT_LEASES * options.leaseDuration().toNanos();
         while (System.nanoTime() - deadlineNanos < 0) {
             LeasedKeys later = read();
-            if (later.leaderModRevision() > handedOver.get().revision() && later.leaderName().isPresent()) {
+            if (later.leaderModRevision() > handedOver.get().revision()
+                    && later.leaderName().isPresent()) {
                 return new Done(later.leaderName().get());
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -106,12 +125,19 @@ final class EtcdControlCluster implements ControlCluster {
     }
 
     private View view(LeasedKeys leased, Optional<NodeName> leader) {
-        Map<NodeName, NodeAddress> addresses = new TreeMap<>(Maps.transformValues(leased.nodes(), LeasedKeys::addressIn));
+        Map<NodeName, NodeAddress> addresses =
+                new TreeMap<>(Maps.transformValues(leased.nodes(), LeasedKeys::addressIn));
         addresses.putIfAbsent(options.self().node(), options.self());
         return new View(
                 leader.orElse(options.self().node()),
                 addresses.values().stream()
-                        .map(address -> new Node(address, leader.equals(Optional.of(address.node())) ? Role.LEADER : Role.VOTER, Optional.empty()))
+                        .map(address ->
+                                new Node(
+                                        address,
+                                        leader.equals(Optional.of(address.node()))
+                                                ? Role.LEADER
+                                                : Role.VOTER,
+                                        Optional.empty()))
                         .toList());
     }
 }

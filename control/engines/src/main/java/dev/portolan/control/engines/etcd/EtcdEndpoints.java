@@ -9,7 +9,9 @@ import java.util.function.Function;
 final class EtcdEndpoints {
     static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-    /** The time for which a starting node or a command keeps trying an etcd that does not answer. */
+    /**
+     * The time for which a starting node or a command keeps trying an etcd that does not answer.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private final EtcdOptions options;
@@ -53,9 +55,16 @@ final class EtcdEndpoints {
                     throw new IllegalStateException(e.reason(), e);
                 }
                 boolean hasTriedAll = attempts >= options.endpoints().size();
-                if ((hasTriedAll && System.nanoTime() - deadlineNanos > 0) || Thread.currentThread().isInterrupted()) {
+                if ((hasTriedAll && System.nanoTime() - deadlineNanos > 0)
+                        || Thread.currentThread().isInterrupted()) {
                     throw new IllegalStateException(
-                            isRefusal ? e.reason() : e.reason() + ": check that etcd runs and has a quorum, and that control.etcd has its URLs, with https and certificates if etcd uses TLS", e);
+                            isRefusal
+                                    ? e.reason()
+                                    : e.reason()
+                                            + ": check that etcd runs and has a quorum, and that"
+                                            + " control.etcd has its URLs, with https and"
+                                            + " certificates if etcd uses TLS",
+                            e);
                 }
                 LockSupport.parkNanos(hasTriedAll ? RETRY_DELAY.toNanos() : 0);
             }

@@ -1,8 +1,11 @@
 package dev.portolan.control.engines.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.primitives.Longs;
+
 import dev.portolan.control.store.state.RestoredState;
+
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,9 +50,11 @@ record EtcdEntry(EntryId id, Instant time, Payload payload) {
                 switch (payload) {
                     case Commands group -> group.commands();
                     case FirstFragment first -> List.of(first.bytes());
-                    case LastFragment last -> List.of(UTF_8.encode(last.first().value()), last.bytes());
+                    case LastFragment last ->
+                            List.of(UTF_8.encode(last.first().value()), last.bytes());
                     case Election _ -> List.of();
-                    case Restore restore -> List.of(ByteBuffer.wrap(Longs.toByteArray(restore.age().toMillis())));
+                    case Restore restore ->
+                            List.of(ByteBuffer.wrap(Longs.toByteArray(restore.age().toMillis())));
                 };
         char tag =
                 switch (payload) {
@@ -68,7 +73,8 @@ record EtcdEntry(EntryId id, Instant time, Payload payload) {
 
     static EtcdEntry decode(EntryId id, byte[] value) {
         int length = value.length - Integer.BYTES;
-        if (length < 1 + Long.BYTES || ByteBuffer.wrap(value).getInt(length) != checksum(value, length)) {
+        if (length < 1 + Long.BYTES
+                || ByteBuffer.wrap(value).getInt(length) != checksum(value, length)) {
             throw EtcdException.damaged("log entry " + id.value(), "does not match its checksum");
         }
         ByteBuffer in = ByteBuffer.wrap(value, 0, length);
@@ -86,11 +92,17 @@ record EtcdEntry(EntryId id, Instant time, Payload payload) {
                 switch (tag) {
                     case 'C' -> new Commands(fields);
                     case 'F' -> new FirstFragment(fields.getFirst());
-                    case 'L' -> new LastFragment(new EntryId(UTF_8.decode(fields.getFirst()).toString()), fields.getLast());
+                    case 'L' ->
+                            new LastFragment(
+                                    new EntryId(UTF_8.decode(fields.getFirst()).toString()),
+                                    fields.getLast());
                     case 'E' -> new Election();
                     case 'R' -> new Restore(Duration.ofMillis(fields.getFirst().getLong()));
-                    default -> throw new IllegalStateException(
-                            "a newer version wrote log entry " + id.value() + " to etcd: start that version on this node");
+                    default ->
+                            throw new IllegalStateException(
+                                    "a newer version wrote log entry "
+                                            + id.value()
+                                            + " to etcd: start that version on this node");
                 });
     }
 
@@ -99,7 +111,8 @@ record EtcdEntry(EntryId id, Instant time, Payload payload) {
         int overhead = 256;
         return overhead
                 + switch (payload) {
-                    case Commands group -> group.commands().stream().mapToLong(EtcdEntry::sizeOf).sum();
+                    case Commands group ->
+                            group.commands().stream().mapToLong(EtcdEntry::sizeOf).sum();
                     case FirstFragment first -> first.bytes().remaining();
                     case LastFragment last -> last.bytes().remaining();
                     case Election _, Restore _ -> 0;

@@ -1,11 +1,15 @@
 package dev.portolan.control.engines.etcd;
 
 import com.google.common.base.Throwables;
+
 import io.grpc.Status;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.URI;
 import java.util.Objects;
+
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 
 /** A failure that leaves this node's state intact, so that it can try etcd again. */
 final class EtcdException extends RuntimeException {
@@ -36,36 +40,45 @@ final class EtcdException extends RuntimeException {
     static EtcdException damaged(String key, String problem) {
         return new EtcdException(
                 Kind.UNUSABLE,
-                "the state in etcd is damaged: %s %s. Restore a snapshot of etcd, or a backup into an empty prefix".formatted(key, problem),
+                "the state in etcd is damaged: %s %s. Restore a snapshot of etcd, or a backup into an empty prefix"
+                        .formatted(key, problem),
                 null);
     }
 
     /** Translates a failure of jetcd into a message that says what to do. */
     static EtcdException of(URI endpoint, Throwable failure) {
         Throwable root = Throwables.getRootCause(failure);
-        String cause = Objects.requireNonNullElse(root.getMessage(), root.toString()).lines().findFirst().orElse("");
+        String cause =
+                Objects.requireNonNullElse(root.getMessage(), root.toString())
+                        .lines()
+                        .findFirst()
+                        .orElse("");
         Status.Code code = Status.fromThrowable(failure).getCode();
         if (cause.contains("database space exceeded")) {
             return new EtcdException(
                     Kind.NO_SPACE,
-                    "etcd has used up its quota (NOSPACE): compact and defragment it or raise --quota-backend-bytes, then run etcdctl alarm disarm",
+                    "etcd has used up its quota (NOSPACE): compact and defragment it or raise"
+                            + " --quota-backend-bytes, then run etcdctl alarm disarm",
                     failure);
         }
         if (code == Status.Code.PERMISSION_DENIED || cause.contains("user name is empty")) {
             return new EtcdException(
                     Kind.DENIED,
-                    "etcd at %s denies access (%s): give the user in the client certificate's common name readwrite on the prefix".formatted(endpoint, cause),
+                    "etcd at %s denies access (%s): give the user in the client certificate's common name readwrite on the prefix"
+                            .formatted(endpoint, cause),
                     failure);
         }
         if (Throwables.getCausalChain(failure).stream().anyMatch(SSLException.class::isInstance)) {
             return new EtcdException(
                     Kind.UNUSABLE,
                     ("TLS with etcd at %s failed (%s): control.etcd.tls.authority must be the CA of"
-                            + " etcd's certificate, which must name this host, and etcd must trust the"
-                            + " CA of control.etcd.tls.certificate").formatted(endpoint, cause),
+                         + " etcd's certificate, which must name this host, and etcd must trust the"
+                         + " CA of control.etcd.tls.certificate")
+                            .formatted(endpoint, cause),
                     failure);
         }
-        return new EtcdException(Kind.UNAVAILABLE, "etcd at %s failed (%s)".formatted(endpoint, cause), failure);
+        return new EtcdException(
+                Kind.UNAVAILABLE, "etcd at %s failed (%s)".formatted(endpoint, cause), failure);
     }
 
     Kind kind() {

@@ -1,6 +1,7 @@
 package dev.portolan.control.engines.etcd;
 
 import dev.portolan.control.store.state.FederationState;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,11 +25,16 @@ record EtcdIdentity(int format, String cluster, String uid) {
     }
 
     /** Returns the identity of the prefix, after writing an empty state if the prefix is unused. */
-    static EtcdIdentity readOrCreate(EtcdConnection etcd, EtcdKeys keys, String cluster, Instant now) {
+    static EtcdIdentity readOrCreate(
+            EtcdConnection etcd, EtcdKeys keys, String cluster, Instant now) {
         return read(etcd, keys)
                 .or(() -> create(etcd, keys, cluster, FederationState.empty(), now))
                 .or(() -> read(etcd, keys))
-                .orElseThrow(() -> EtcdException.unavailable("the prefix " + keys.prefix() + " changed while it was being set up"));
+                .orElseThrow(() ->
+                        EtcdException.unavailable(
+                                "the prefix "
+                                        + keys.prefix()
+                                        + " changed while it was being set up"));
     }
 
     /**
@@ -37,7 +43,12 @@ record EtcdIdentity(int format, String cluster, String uid) {
      *
      * @return empty if the prefix has an identity already
      */
-    static Optional<EtcdIdentity> create(EtcdConnection etcd, EtcdKeys keys, String cluster, FederationState state, Instant now) {
+    static Optional<EtcdIdentity> create(
+            EtcdConnection etcd,
+            EtcdKeys keys,
+            String cluster,
+            FederationState state,
+            Instant now) {
         // In this order, the keys of a node that starts at the same time do not count as foreign.
         Optional<String> existingKey = etcd.firstKey(keys.root(), EtcdKeys.endOf(keys.root()));
         if (read(etcd, keys).isPresent()) {
@@ -53,9 +64,11 @@ record EtcdIdentity(int format, String cluster, String uid) {
         EtcdOrigin origin = EtcdOrigin.measure(etcd, keys);
         return new StoredSnapshot(etcd, keys)
                 .stage(position, state, () -> new EtcdTransaction().ifAbsent(keys.identity()))
-                .map(last -> new StoredLog(etcd, keys).add(first, last)
-                        .put(keys.origin(), EtcdValue.toJson(origin))
-                        .put(keys.identity(), EtcdValue.toJson(identity)))
+                .map(last ->
+                        new StoredLog(etcd, keys)
+                                .add(first, last)
+                                .put(keys.origin(), EtcdValue.toJson(origin))
+                                .put(keys.identity(), EtcdValue.toJson(identity)))
                 .flatMap(etcd::commit)
                 .map(_ -> identity);
     }
@@ -64,7 +77,8 @@ record EtcdIdentity(int format, String cluster, String uid) {
         if (!cluster.equals(expected)) {
             throw new IllegalStateException(
                     ("the etcd prefix %s belongs to the control cluster \"%s\", not \"%s\": correct"
-                            + " control.cluster, or choose another control.etcd.prefix").formatted(keys.prefix(), cluster, expected));
+                                    + " control.cluster, or choose another control.etcd.prefix")
+                            .formatted(keys.prefix(), cluster, expected));
         }
     }
 
@@ -74,13 +88,21 @@ record EtcdIdentity(int format, String cluster, String uid) {
      */
     static void requireAuthority(EtcdConnection etcd, EtcdKeys keys, String fingerprint) {
         if (!etcd.contains(keys.authority())) {
-            var _ = etcd.commit(new EtcdTransaction().ifAbsent(keys.authority()).put(keys.authority(), fingerprint));
+            var _ =
+                    etcd.commit(
+                            new EtcdTransaction()
+                                    .ifAbsent(keys.authority())
+                                    .put(keys.authority(), fingerprint));
         }
-        if (!etcd.get(keys.authority()).first().map(EtcdValue::text).equals(Optional.of(fingerprint))) {
+        if (!etcd.get(keys.authority())
+                .first()
+                .map(EtcdValue::text)
+                .equals(Optional.of(fingerprint))) {
             throw new IllegalStateException(
-                    ("the etcd prefix %s belongs to a federation with another CA: give this node that"
-                            + " federation's api.pki, or choose another control.etcd.prefix. If you have"
-                            + " replaced the CA, run etcdctl del %s").formatted(keys.prefix(), keys.authority()));
+                    ("the etcd prefix %s belongs to a federation with another CA: give this node"
+                         + " that federation's api.pki, or choose another control.etcd.prefix. If"
+                         + " you have replaced the CA, run etcdctl del %s")
+                            .formatted(keys.prefix(), keys.authority()));
         }
     }
 
@@ -124,7 +146,8 @@ record EtcdIdentity(int format, String cluster, String uid) {
 
     private static IllegalStateException foreignKey(String key, EtcdKeys keys) {
         return new IllegalStateException(
-                ("the etcd prefix %s holds keys of another program or of an unfinished restore, such as"
-                        + " %s: choose another control.etcd.prefix, or delete them").formatted(keys.prefix(), key));
+                ("the etcd prefix %s holds keys of another program or of an unfinished restore,"
+                                + " such as %s: choose another control.etcd.prefix, or delete them")
+                        .formatted(keys.prefix(), key));
     }
 }

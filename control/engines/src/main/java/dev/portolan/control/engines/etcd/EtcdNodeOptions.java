@@ -1,6 +1,7 @@
 package dev.portolan.control.engines.etcd;
 
 import dev.portolan.model.control.NodeAddress;
+
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -13,14 +14,20 @@ import java.util.Optional;
  * @param self this node's unique name, and an address that is only displayed
  * @param electionTimeout half the time for which a silent node keeps its lease
  */
-public record EtcdNodeOptions(EtcdOptions etcd, String cluster, Optional<String> federationId,
-        NodeAddress self, Duration electionTimeout, InstantSource clock) {
+public record EtcdNodeOptions(
+        EtcdOptions etcd,
+        String cluster,
+        Optional<String> federationId,
+        NodeAddress self,
+        Duration electionTimeout,
+        InstantSource clock) {
     /** etcd grants no shorter lease with its default election timeout. */
     private static final long MIN_LEASE_SECONDS = 2;
 
     /** Returns the lease's time to live, which is also the time allowed for a small read. */
     Duration leaseDuration() {
-        return Duration.ofSeconds(Math.max(MIN_LEASE_SECONDS, Math.ceilDiv(2 * electionTimeout.toMillis(), 1000)));
+        return Duration.ofSeconds(
+                Math.max(MIN_LEASE_SECONDS, Math.ceilDiv(2 * electionTimeout.toMillis(), 1000)));
     }
 
     EtcdKeys keys() {

@@ -9,8 +9,9 @@ import java.util.UUID;
  *
  * @param history a random ID that changes with every restore that a node notices
  * @param clusterId changes if the restored etcd has another token or other peer URLs
- * @param raftLead a lower bound of etcd's Raft index minus its revision. That difference never falls,
- *     because each revision takes a Raft entry. A restore keeps the revision, but starts a new Raft log.
+ * @param raftLead a lower bound of etcd's Raft index minus its revision. That difference never
+ *     falls, because each revision takes a Raft entry. A restore keeps the revision, but starts a
+ *     new Raft log.
  */
 record EtcdOrigin(String history, long clusterId, long raftLead) {
     private static final long UNKNOWN_LEAD = Long.MIN_VALUE;
@@ -40,7 +41,9 @@ record EtcdOrigin(String history, long clusterId, long raftLead) {
         return new Reading(
                 now.first()
                         .map(value -> value.json(EtcdOrigin.class))
-                        .filter(origin -> origin.clusterId == now.clusterId() && !origin.hasLostLead(etcd, now))
+                        .filter(origin ->
+                                origin.clusterId == now.clusterId()
+                                        && !origin.hasLostLead(etcd, now))
                         .map(EtcdOrigin::history),
                 now.first().map(EtcdValue::modRevision).orElse(0L));
     }

@@ -1,6 +1,7 @@
 package dev.portolan.control.engines.etcd;
 
 import dev.portolan.model.control.Term;
+
 import java.time.Instant;
 import java.util.Optional;
 
@@ -13,7 +14,13 @@ import java.util.Optional;
  * @param election the entry that began the term, unless it lies before the snapshot or a restore
  * @param segmentBytes the size of the entry's segment up to it
  */
-record EtcdPosition(EntryId entry, long index, Instant time, Term term, Optional<EntryId> election, long segmentBytes) {
+record EtcdPosition(
+        EntryId entry,
+        long index,
+        Instant time,
+        Term term,
+        Optional<EntryId> election,
+        long segmentBytes) {
     /** The size at which writers begin the next segment. A segment is read in one request. */
     static final long SEGMENT_BYTES = 1 << 20;
 

@@ -89,7 +89,9 @@ final class EtcdSession {
                 if (remainingNanos <= 0) {
                     return false;
                 }
-                var _ = changed.awaitNanos(Math.min(remainingNanos, FAILURE_CHECK_INTERVAL.toNanos()));
+                var _ =
+                        changed.awaitNanos(
+                                Math.min(remainingNanos, FAILURE_CHECK_INTERVAL.toNanos()));
             }
             return true;
         } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package dev.portolan.control.engines.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.kv.TxnResponse;
@@ -10,6 +11,7 @@ import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +52,8 @@ final class EtcdTransaction {
 
     /** Writes a key that etcd deletes when the lease expires. */
     EtcdTransaction put(String key, String value, long lease) {
-        operations.add(Op.put(bytes(key), bytes(value), PutOption.builder().withLeaseId(lease).build()));
+        operations.add(
+                Op.put(bytes(key), bytes(value), PutOption.builder().withLeaseId(lease).build()));
         return this;
     }
 

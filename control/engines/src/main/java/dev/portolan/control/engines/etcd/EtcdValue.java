@@ -1,9 +1,13 @@
 package dev.portolan.control.engines.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.DeserializationFeature;
+
 import dev.portolan.model.resource.Json;
+
 import io.etcd.jetcd.KeyValue;
+
 import java.io.IOException;
 
 /** A key of etcd with its value and metadata. */

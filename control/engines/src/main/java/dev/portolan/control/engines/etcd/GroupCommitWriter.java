@@ -5,6 +5,7 @@ import dev.portolan.control.store.log.CommandLog;
 import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.StoreException.Reason;
+
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -33,8 +34,11 @@ final class GroupCommitWriter implements AutoCloseable {
     private static final Duration CONNECTION_WAIT = Duration.ofMillis(200);
     private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A command. Its proposer, when giving up, and the writer, before sending, race to claim it. */
-    private record Proposal(ByteBuffer command, AtomicBoolean claimed, CompletableFuture<LogIndex> applied) {
+    /**
+     * A command. Its proposer, when giving up, and the writer, before sending, race to claim it.
+     */
+    private record Proposal(
+            ByteBuffer command, AtomicBoolean claimed, CompletableFuture<LogIndex> applied) {
         boolean claim() {
             return claimed.compareAndSet(false, true);
         }
@@ -46,12 +50,16 @@ final class GroupCommitWriter implements AutoCloseable {
     private final FatalHandler fatalHandler;
     private final BlockingQueue<Proposal> queue = new LinkedBlockingQueue<>(MAX_QUEUED_COMMANDS);
     private final AtomicLong commits = new AtomicLong();
-    private final Thread thread = Thread.ofPlatform().name("etcd-writer").daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().name("etcd-writer").daemon().unstarted(this::run);
+
     /** The proposals taken from the queue but not yet sent. Owned by the thread. */
     private final Deque<Proposal> backlog = new ArrayDeque<>();
+
     private volatile boolean closed;
 
-    GroupCommitWriter(EtcdSession session, EtcdKeys keys, InstantSource clock, FatalHandler fatalHandler) {
+    GroupCommitWriter(
+            EtcdSession session, EtcdKeys keys, InstantSource clock, FatalHandler fatalHandler) {
         this.session = session;
         this.keys = keys;
         this.clock = clock;
@@ -65,10 +73,14 @@ final class GroupCommitWriter implements AutoCloseable {
     /** Implements {@link CommandLog#propose}. */
     LogIndex propose(byte[] command, Duration timeout) {
         if (command.length > CommandLog.MAX_COMMAND_BYTES) {
-            throw new StoreException(Reason.TOO_LARGE,
-                    "the command has %d bytes, but the limit is %d".formatted(command.length, CommandLog.MAX_COMMAND_BYTES));
+            throw new StoreException(
+                    Reason.TOO_LARGE,
+                    "the command has %d bytes, but the limit is %d"
+                            .formatted(command.length, CommandLog.MAX_COMMAND_BYTES));
         }
-        var proposal = new Proposal(ByteBuffer.wrap(command), new AtomicBoolean(), new CompletableFuture<>());
+        var proposal =
+                new Proposal(
+                        ByteBuffer.wrap(command), new AtomicBoolean(), new CompletableFuture<>());
         if (!queue.offer(proposal)) {
             throw new StoreException(Reason.UNAVAILABLE, "too many writes are waiting for etcd");
         }
@@ -81,7 +93,11 @@ final class GroupCommitWriter implements AutoCloseable {
             StoreException cause = (StoreException) Objects.requireNonNull(e.getCause());
             throw new StoreException(cause.reason(), String.valueOf(cause.getMessage()), cause);
         } catch (TimeoutException e) {
-            throw abandon(proposal, session.connection().isOpen() ? "etcd did not commit the write in time" : session.outage());
+            throw abandon(
+                    proposal,
+                    session.connection().isOpen()
+                            ? "etcd did not commit the write in time"
+                            : session.outage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw abandon(proposal, "interrupted while waiting for etcd");
@@ -101,7 +117,8 @@ final class GroupCommitWriter implements AutoCloseable {
 
     private static StoreException abandon(Proposal proposal, String message) {
         proposal.applied().cancel(false);
-        return new StoreException(proposal.claim() ? Reason.UNAVAILABLE : Reason.AMBIGUOUS, message);
+        return new StoreException(
+                proposal.claim() ? Reason.UNAVAILABLE : Reason.AMBIGUOUS, message);
     }
 
     private void run() {
@@ -149,7 +166,10 @@ final class GroupCommitWriter implements AutoCloseable {
             return;
         }
         try {
-            Optional<LogIndex> index = append(new StoredLog(etcd, keys), batch.stream().map(Proposal::command).toList());
+            Optional<LogIndex> index =
+                    append(
+                            new StoredLog(etcd, keys),
+                            batch.stream().map(Proposal::command).toList());
             if (index.isPresent()) {
                 batch.forEach(proposal -> proposal.applied().complete(index.get()));
                 return;
@@ -159,7 +179,8 @@ final class GroupCommitWriter implements AutoCloseable {
                 backlog.addFirst(refused);
             }
         } catch (EtcdException e) {
-            Reason reason = e.kind() == EtcdException.Kind.NO_SPACE ? Reason.UNAVAILABLE : Reason.AMBIGUOUS;
+            Reason reason =
+                    e.kind() == EtcdException.Kind.NO_SPACE ? Reason.UNAVAILABLE : Reason.AMBIGUOUS;
             var failure = new StoreException(reason, e.reason(), e);
             batch.forEach(proposal -> proposal.applied().completeExceptionally(failure));
         }
@@ -174,7 +195,9 @@ final class GroupCommitWriter implements AutoCloseable {
             return append(log, EntryId.random(segment), new EtcdEntry.Commands(commands));
         }
         EntryId first = EntryId.random(segment);
-        var rest = new EtcdEntry.LastFragment(first, command.slice(limit, command.remaining() - limit));
+        var rest =
+                new EtcdEntry.LastFragment(
+                        first, command.slice(limit, command.remaining() - limit));
         return append(log, first, new EtcdEntry.FirstFragment(command.slice(0, limit)))
                 .flatMap(_ -> append(log, EntryId.random(segment), rest));
     }
@@ -185,7 +208,11 @@ final class GroupCommitWriter implements AutoCloseable {
      */
     private Optional<LogIndex> append(StoredLog log, EntryId id, EtcdEntry.Payload payload) {
         EtcdPosition position = session.position();
-        Optional<StoredLog.Head> head = log.append(position, new EtcdEntry(id, clock.instant(), payload), new EtcdTransaction());
+        Optional<StoredLog.Head> head =
+                log.append(
+                        position,
+                        new EtcdEntry(id, clock.instant(), payload),
+                        new EtcdTransaction());
         if (head.isPresent()) {
             commits.incrementAndGet();
             session.awaitApplied(log.etcd(), head.get().index(), APPLY_TIMEOUT);
@@ -199,7 +226,8 @@ final class GroupCommitWriter implements AutoCloseable {
 
     private static void failAsClosed(Proposal proposal) {
         if (proposal.claim()) {
-            proposal.applied().completeExceptionally(new StoreException(Reason.CLOSED, "the log is closed"));
+            proposal.applied()
+                    .completeExceptionally(new StoreException(Reason.CLOSED, "the log is closed"));
         }
     }
 }

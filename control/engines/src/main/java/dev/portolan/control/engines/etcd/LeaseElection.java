@@ -3,11 +3,13 @@ package dev.portolan.control.engines.etcd;
 import dev.portolan.control.raft.disk.FatalHandler;
 import dev.portolan.control.store.log.LeadershipNotifier;
 import dev.portolan.model.control.Leadership;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The thread that keeps this node's lease, registers its name, and competes for leadership.
@@ -20,7 +22,9 @@ final class LeaseElection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseElection.class);
     private static final int RENEWALS_PER_LEASE = 5;
 
-    /** The number of renewals after which the holder of this node's name cannot be a dead process. */
+    /**
+     * The number of renewals after which the holder of this node's name cannot be a dead process.
+     */
     private static final int MAX_RENEWALS_WITHOUT_NAME = 5 * RENEWALS_PER_LEASE;
 
     private static final long NO_LEASE = 0;
@@ -31,7 +35,8 @@ final class LeaseElection implements AutoCloseable {
     private final FatalHandler fatalHandler;
     private final LeadershipNotifier leadership = new LeadershipNotifier();
     private final CompletableFuture<Boolean> registered = new CompletableFuture<>();
-    private final Thread thread = Thread.ofPlatform().name("etcd-lease").daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().name("etcd-lease").daemon().unstarted(this::run);
     private volatile LeasedKeys lastSeen = LeasedKeys.NONE;
     private volatile boolean closed;
     // guarded by this
@@ -162,12 +167,20 @@ final class LeaseElection implements AutoCloseable {
         String key = keys.node(options.self().node());
         return holder != null
                 ? holder.lease() == lease
-                : etcd.commit(new EtcdTransaction().ifAbsent(key).put(key, LeasedKeys.format(options.self()), lease)).isPresent();
+                : etcd.commit(
+                                new EtcdTransaction()
+                                        .ifAbsent(key)
+                                        .put(key, LeasedKeys.format(options.self()), lease))
+                        .isPresent();
     }
 
     private void campaign(EtcdConnection etcd, LeasedKeys current) {
         EtcdPosition position = session.position();
-        var entry = new EtcdEntry(EntryId.random(position.writableSegment()), options.clock().instant(), new EtcdEntry.Election());
+        var entry =
+                new EtcdEntry(
+                        EntryId.random(position.writableSegment()),
+                        options.clock().instant(),
+                        new EtcdEntry.Election());
         EtcdTransaction takeKey =
                 new EtcdTransaction()
                         .ifUnchanged(keys.leader(), current.leaderModRevision())

@@ -2,6 +2,7 @@ package dev.portolan.control.engines.etcd;
 
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -43,10 +44,11 @@ record LeasedKeys(Optional<EtcdValue> leader, SortedMap<NodeName, EtcdValue> nod
 
     /** Returns the node whose lease holds the leader key. */
     Optional<NodeName> leaderName() {
-        return leader.flatMap(key -> nodes.entrySet().stream()
-                .filter(node -> node.getValue().lease() == key.lease())
-                .map(Map.Entry::getKey)
-                .findFirst());
+        return leader.flatMap(key ->
+                nodes.entrySet().stream()
+                        .filter(node -> node.getValue().lease() == key.lease())
+                        .map(Map.Entry::getKey)
+                        .findFirst());
     }
 
     long leaderModRevision() {

@@ -3,6 +3,7 @@ package dev.portolan.control.engines.etcd;
 import dev.portolan.control.store.state.CommandCodec;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RestoredState;
+
 import java.util.List;
 
 /**
@@ -19,7 +20,11 @@ record LoadedLog(FederationState state, LogCursor cursor, long firstSegment, lon
         FederationState state = snapshots.read(snapshot);
         StoredLog log = new StoredLog(etcd, keys);
         StoredLog.Head head = log.head();
-        List<EtcdEntry> entries = log.entriesBetween(start, head).orElseThrow(() -> snapshots.missing(snapshot, "the first or last entry under " + keys.log()));
+        List<EtcdEntry> entries =
+                log.entriesBetween(start, head)
+                        .orElseThrow(() ->
+                                snapshots.missing(
+                                        snapshot, "the first or last entry under " + keys.log()));
         LogCursor cursor = new LogCursor(start);
         for (EtcdEntry entry : entries) {
             for (byte[] command : cursor.advance(entry)) {

@@ -1,7 +1,9 @@
 package dev.portolan.control.engines.etcd;
 
 import com.google.common.collect.Comparators;
+
 import dev.portolan.model.control.Term;
+
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -39,32 +41,42 @@ final class LogCursor {
                         beginsTerm ? Optional.of(entry.id()) : position.election(),
                         (beginsSegment ? 0 : position.segmentBytes()) + entry.storedBytes());
         return switch (entry.payload()) {
-            case EtcdEntry.Commands group -> group.commands().stream().map(LogCursor::join).toList();
+            case EtcdEntry.Commands group ->
+                    group.commands().stream().map(LogCursor::join).toList();
             case EtcdEntry.FirstFragment first -> {
                 firstFragments.put(entry.id(), first.bytes());
                 yield List.of();
             }
-            case EtcdEntry.LastFragment last -> List.of(join(takeFirstFragment(last), last.bytes()));
+            case EtcdEntry.LastFragment last ->
+                    List.of(join(takeFirstFragment(last), last.bytes()));
             case EtcdEntry.Election _, EtcdEntry.Restore _ -> List.of();
         };
     }
 
     /** Jumps to the term of a restored state, in which nobody leads. */
     void jumpTo(Term term) {
-        position = new EtcdPosition(position.entry(), position.index(), position.time(),
-                Comparators.max(term, position.term()), Optional.empty(), position.segmentBytes());
+        position =
+                new EtcdPosition(
+                        position.entry(),
+                        position.index(),
+                        position.time(),
+                        Comparators.max(term, position.term()),
+                        Optional.empty(),
+                        position.segmentBytes());
     }
 
     private ByteBuffer takeFirstFragment(EtcdEntry.LastFragment last) {
         ByteBuffer first = firstFragments.remove(last.first());
         if (first == null) {
-            throw new IllegalStateException("the log in etcd lacks the fragment " + last.first().value());
+            throw new IllegalStateException(
+                    "the log in etcd lacks the fragment " + last.first().value());
         }
         return first;
     }
 
     private static byte[] join(ByteBuffer... parts) {
-        ByteBuffer joined = ByteBuffer.allocate(Stream.of(parts).mapToInt(ByteBuffer::remaining).sum());
+        ByteBuffer joined =
+                ByteBuffer.allocate(Stream.of(parts).mapToInt(ByteBuffer::remaining).sum());
         for (ByteBuffer part : parts) {
             joined.put(part.duplicate());
         }

@@ -1,13 +1,16 @@
 package dev.portolan.control.engines.etcd;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+
 import dev.portolan.control.raft.disk.FatalHandler;
 import dev.portolan.model.control.Term;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The thread that applies etcd's log to this node, and owns the connection. It applies a watched
@@ -24,18 +27,25 @@ final class LogFollower implements AutoCloseable {
     private final EtcdSession session;
     private final Runnable onNewTerm;
     private final FatalHandler fatalHandler;
-    private final Thread thread = Thread.ofPlatform().name("etcd-follower").daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().name("etcd-follower").daemon().unstarted(this::run);
     private final WarningThrottle warnings = new WarningThrottle();
     private volatile boolean closed;
 
-    LogFollower(EtcdEndpoints endpoints, EtcdKeys keys, LogSynchronizer synchronizer, EtcdSession session, Runnable onNewTerm, FatalHandler fatalHandler) {
+    LogFollower(
+            EtcdEndpoints endpoints,
+            EtcdKeys keys,
+            LogSynchronizer synchronizer,
+            EtcdSession session,
+            Runnable onNewTerm,
+            FatalHandler fatalHandler) {
         this.endpoints = endpoints;
         this.keys = keys;
         this.synchronizer = synchronizer;
         this.session = session;
         this.onNewTerm = onNewTerm;
         this.fatalHandler = fatalHandler;
-        }
+    }
 
     void start() {
         thread.start();
@@ -87,8 +97,10 @@ final class LogFollower implements AutoCloseable {
     /** Each append arrives as two changes: the entry, then the head with its previous value. */
     private void apply(StoredLog log, List<EtcdConnection.Change> changes) {
         for (int i = 0; i < changes.size(); i += 2) {
-            if (i + 1 == changes.size() || !isNextEntry(changes.get(i).current(), changes.get(i + 1))) {
-                throw EtcdException.unavailable("the watch on etcd does not continue this node's log");
+            if (i + 1 == changes.size()
+                    || !isNextEntry(changes.get(i).current(), changes.get(i + 1))) {
+                throw EtcdException.unavailable(
+                        "the watch on etcd does not continue this node's log");
             }
             synchronizer.apply(log.decode(changes.get(i).current()));
             publish(log.etcd());
@@ -98,18 +110,24 @@ final class LogFollower implements AutoCloseable {
     private boolean isNextEntry(EtcdValue entry, EtcdConnection.Change head) {
         return head.current().key().equals(keys.head())
                 && entry.key().equals(keys.log() + head.current().text())
-                && head.previous().map(EtcdValue::text).equals(Optional.of(synchronizer.position().entry().value()));
+                && head.previous()
+                        .map(EtcdValue::text)
+                        .equals(Optional.of(synchronizer.position().entry().value()));
     }
 
     private void reconnect() throws InterruptedException {
         while (!closed) {
             try {
-                EtcdConnection etcd = endpoints.connect(connection -> {
-                    synchronizer.synchronize(connection);
-                    return connection;
-                });
+                EtcdConnection etcd =
+                        endpoints.connect(connection -> {
+                            synchronizer.synchronize(connection);
+                            return connection;
+                        });
                 publish(etcd);
-                LOG.info("event=etcd_connected endpoint={} index={}", etcd.endpoint(), session.position().index());
+                LOG.info(
+                        "event=etcd_connected endpoint={} index={}",
+                        etcd.endpoint(),
+                        session.position().index());
                 return;
             } catch (EtcdException e) {
                 reportOutage(e);

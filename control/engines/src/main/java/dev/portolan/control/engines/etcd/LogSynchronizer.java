@@ -1,20 +1,23 @@
 package dev.portolan.control.engines.etcd;
 
 import com.google.common.collect.Comparators;
+
 import dev.portolan.control.store.StateMachineReplica;
 import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.WatchEvent;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The check of a new connection, which brings this node's state up to etcd's. It applies the
@@ -41,7 +44,10 @@ final class LogSynchronizer {
     /**
      * @param onSegmentEnd receives the state at the last entry of each segment; must not block
      */
-    LogSynchronizer(EtcdNodeOptions options, StateMachineReplica stateMachine, BiConsumer<EtcdPosition, FederationState> onSegmentEnd) {
+    LogSynchronizer(
+            EtcdNodeOptions options,
+            StateMachineReplica stateMachine,
+            BiConsumer<EtcdPosition, FederationState> onSegmentEnd) {
         this.options = options;
         this.keys = options.keys();
         this.stateMachine = stateMachine;
@@ -80,24 +86,36 @@ final class LogSynchronizer {
             onSegmentEnd.accept(cursor.position(), stateMachine.state());
         }
         for (byte[] command : cursor.advance(entry)) {
-            stateMachine.apply(new LogIndex(cursor.position().index()), cursor.position().term(), command);
+            stateMachine.apply(
+                    new LogIndex(cursor.position().index()), cursor.position().term(), command);
         }
     }
 
-    /** Only a starting node sets up a prefix. For a running one, an empty prefix means lost data. */
+    /**
+     * Only a starting node sets up a prefix. For a running one, an empty prefix means lost data.
+     */
     private void checkIdentity(EtcdConnection etcd) {
         if (identity == null) {
-            EtcdIdentity found = EtcdIdentity.readOrCreate(etcd, keys, options.cluster(), options.clock().instant());
+            EtcdIdentity found =
+                    EtcdIdentity.readOrCreate(
+                            etcd, keys, options.cluster(), options.clock().instant());
             found.requireCluster(options.cluster(), keys);
             options.federationId().ifPresent(id -> EtcdIdentity.requireAuthority(etcd, keys, id));
             identity = found;
-        } else if (!EtcdIdentity.read(etcd, keys).orElseThrow(() -> EtcdException.damaged(keys.identity(), "is missing")).equals(identity)) {
+        } else if (!EtcdIdentity.read(etcd, keys)
+                .orElseThrow(() -> EtcdException.damaged(keys.identity(), "is missing"))
+                .equals(identity)) {
             throw new IllegalStateException(
-                    "the etcd prefix " + keys.prefix() + " was emptied and set up again while this node ran: restart the node to use the new state");
+                    "the etcd prefix "
+                            + keys.prefix()
+                            + " was emptied and set up again while this node ran: restart the node"
+                            + " to use the new state");
         }
     }
 
-    /** Returns etcd's revision that this node has reached, or empty if it cannot continue its log. */
+    /**
+     * Returns etcd's revision that this node has reached, or empty if it cannot continue its log.
+     */
     private Optional<Long> catchUp(EtcdConnection etcd, EtcdOrigin.Reading origin) {
         if (replica == null || !origin.history().equals(Optional.of(replica.history()))) {
             return Optional.empty();
@@ -116,16 +134,23 @@ final class LogSynchronizer {
             recordRestore(etcd, origin, loaded.cursor().position());
             return Optional.empty();
         }
-        if (etcd.get(keys.origin()).first().map(EtcdValue::modRevision).orElse(0L) != origin.modRevision()) {
+        if (etcd.get(keys.origin()).first().map(EtcdValue::modRevision).orElse(0L)
+                != origin.modRevision()) {
             return Optional.empty();
         }
         stateMachine.install(loaded.state());
         replica = new Replica(origin.history().get(), loaded.cursor());
-        LOG.info("event=etcd_state_loaded index={} revision={}", position().index(), loaded.state().revision());
+        LOG.info(
+                "event=etcd_state_loaded index={} revision={}",
+                position().index(),
+                loaded.state().revision());
         return Optional.of(loaded.readRevision());
     }
 
-    /** Returns true if the loaded state gives no new meaning to a revision or term that this node has seen. */
+    /**
+     * Returns true if the loaded state gives no new meaning to a revision or term that this node
+     * has seen.
+     */
     private boolean mayInstall(LoadedLog loaded, String history) {
         if (replica == null) {
             return true;
@@ -141,27 +166,39 @@ final class LogSynchronizer {
         return wasTrimmed && agreesOnLastChange(own, loaded.state());
     }
 
-    /** Compares the watch histories, if they overlap, because the entries that could prove more are trimmed. */
+    /**
+     * Compares the watch histories, if they overlap, because the entries that could prove more are
+     * trimmed.
+     */
     private static boolean agreesOnLastChange(FederationState own, FederationState loaded) {
         if (own.revision().isAfter(loaded.revision())) {
             return false;
         }
         Revision from = Comparators.max(own.compactedRevision(), loaded.compactedRevision());
         List<WatchEvent> seen = own.changesAfter(from).orElseThrow();
-        return seen.isEmpty() || loaded.changesAfter(from).orElseThrow().get(seen.size() - 1).equals(seen.getLast());
+        return seen.isEmpty()
+                || loaded.changesAfter(from)
+                        .orElseThrow()
+                        .get(seen.size() - 1)
+                        .equals(seen.getLast());
     }
 
     /** Appends the jump, unless another node has done so since the origin was read. */
     private void recordRestore(EtcdConnection etcd, EtcdOrigin.Reading origin, EtcdPosition end) {
         Instant now = options.clock().instant();
         Duration age = Comparators.max(Duration.ZERO, Duration.between(end.time(), now));
-        var entry = new EtcdEntry(EntryId.random(end.writableSegment()), now, new EtcdEntry.Restore(age));
+        var entry =
+                new EtcdEntry(
+                        EntryId.random(end.writableSegment()), now, new EtcdEntry.Restore(age));
         EtcdTransaction newHistory =
                 new EtcdTransaction()
                         .ifUnchanged(keys.origin(), origin.modRevision())
                         .put(keys.origin(), EtcdValue.toJson(EtcdOrigin.measure(etcd, keys)));
         if (new StoredLog(etcd, keys).append(end, entry, newHistory).isPresent()) {
-            LOG.warn("event=etcd_restored last_write={} effect=\"later writes are lost; revisions and terms jump ahead\"", end.time());
+            LOG.warn(
+                    "event=etcd_restored last_write={} effect=\"later writes are lost; revisions"
+                            + " and terms jump ahead\"",
+                    end.time());
         }
     }
 }

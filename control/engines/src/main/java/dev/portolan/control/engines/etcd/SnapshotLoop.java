@@ -2,6 +2,10 @@ package dev.portolan.control.engines.etcd;
 
 import dev.portolan.control.raft.disk.FatalHandler;
 import dev.portolan.control.store.state.FederationState;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -9,15 +13,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The thread that bounds the space in etcd. Once the log is as large as the state, the leader writes
- * a snapshot and deletes the log before it.
+ * The thread that bounds the space in etcd. Once the log is as large as the state, the leader
+ * writes a snapshot and deletes the log before it.
  *
- * <p>Deleted keys take space until etcd is compacted. A compaction affects all of etcd's clients and
- * ends their slow watches, so the leader asks for one only if etcd holds no key outside the prefix.
+ * <p>Deleted keys take space until etcd is compacted. A compaction affects all of etcd's clients
+ * and ends their slow watches, so the leader asks for one only if etcd holds no key outside the
+ * prefix.
  */
 final class SnapshotLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoop.class);
@@ -32,12 +35,20 @@ final class SnapshotLoop implements AutoCloseable {
     private final BlockingQueue<Candidate> candidates;
     private final BooleanSupplier isLeader;
     private final FatalHandler fatalHandler;
-    private final Thread thread = Thread.ofPlatform().name("etcd-snapshots").daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().name("etcd-snapshots").daemon().unstarted(this::run);
+
     /** The index that a requested snapshot must include; 0 for none. */
     private final AtomicLong requestedIndex = new AtomicLong();
+
     private volatile boolean closed;
 
-    SnapshotLoop(EtcdSession session, EtcdKeys keys, BlockingQueue<Candidate> candidates, BooleanSupplier isLeader, FatalHandler fatalHandler) {
+    SnapshotLoop(
+            EtcdSession session,
+            EtcdKeys keys,
+            BlockingQueue<Candidate> candidates,
+            BooleanSupplier isLeader,
+            FatalHandler fatalHandler) {
         this.session = session;
         this.keys = keys;
         this.candidates = candidates;
@@ -53,9 +64,15 @@ final class SnapshotLoop implements AutoCloseable {
     void request(Instant now) {
         EtcdPosition position = session.position();
         requestedIndex.set(position.index());
-        var entry = new EtcdEntry(EntryId.random(position.segment() + 1), now, new EtcdEntry.Commands(List.of()));
+        var entry =
+                new EtcdEntry(
+                        EntryId.random(position.segment() + 1),
+                        now,
+                        new EtcdEntry.Commands(List.of()));
         try {
-            var _ = new StoredLog(session.connection(), keys).append(position, entry, new EtcdTransaction());
+            var _ =
+                    new StoredLog(session.connection(), keys)
+                            .append(position, entry, new EtcdTransaction());
         } catch (EtcdException e) {
             LOG.warn("event=etcd_snapshot_failed cause=\"{}\"", e.reason());
         }
@@ -97,16 +114,25 @@ final class SnapshotLoop implements AutoCloseable {
         StoredSnapshot snapshots = new StoredSnapshot(etcd, keys);
         StoredSnapshot.Current previous = snapshots.current();
         EtcdPosition position = candidate.position();
-        long requested = requestedIndex.getAndUpdate(index -> index <= position.index() ? 0 : index);
-        long logBytes = (position.segment() - previous.manifest().position().segment()) * EtcdPosition.SEGMENT_BYTES;
-        boolean isDue = requested > 0 || logBytes >= Math.max(MIN_LOG_BYTES, previous.manifest().stateBytes());
+        long requested =
+                requestedIndex.getAndUpdate(index -> index <= position.index() ? 0 : index);
+        long logBytes =
+                (position.segment() - previous.manifest().position().segment())
+                        * EtcdPosition.SEGMENT_BYTES;
+        boolean isDue =
+                requested > 0
+                        || logBytes >= Math.max(MIN_LOG_BYTES, previous.manifest().stateBytes());
         if (!isDue || position.index() <= previous.manifest().index()) {
             return;
         }
         OptionalLong revision = snapshots.replace(previous, position, candidate.state());
         if (revision.isPresent()) {
             boolean compacted = compactIfDedicated(etcd, revision.getAsLong());
-            LOG.info("event=etcd_snapshot index={} revision={} etcd_compacted={}", position.index(), candidate.state().revision(), compacted);
+            LOG.info(
+                    "event=etcd_snapshot index={} revision={} etcd_compacted={}",
+                    position.index(),
+                    candidate.state().revision(),
+                    compacted);
         }
     }
 

@@ -56,7 +56,9 @@ record StoredLog(EtcdConnection etcd, EtcdKeys keys) {
 
     /** Adds the writes for an entry to a transaction, without conditions. */
     EtcdTransaction add(EtcdEntry entry, EtcdTransaction transaction) {
-        return transaction.put(keys.entry(entry.id()), entry.encode()).put(keys.head(), entry.id().value());
+        return transaction
+                .put(keys.entry(entry.id()), entry.encode())
+                .put(keys.head(), entry.id().value());
     }
 
     /**
@@ -74,7 +76,9 @@ record StoredLog(EtcdConnection etcd, EtcdKeys keys) {
         List<EtcdEntry> entries = new ArrayList<>();
         for (long segment = position.segment(); segment <= head.entry().segment(); segment++) {
             etcd.list(keys.segment(segment)).stream()
-                    .filter(value -> value.modRevision() > start.get().modRevision() && value.modRevision() <= head.modRevision())
+                    .filter(value ->
+                            value.modRevision() > start.get().modRevision()
+                                    && value.modRevision() <= head.modRevision())
                     .sorted(Comparator.comparingLong(EtcdValue::modRevision))
                     .forEach(value -> entries.add(decode(value)));
         }
@@ -83,8 +87,12 @@ record StoredLog(EtcdConnection etcd, EtcdKeys keys) {
             return Optional.empty();
         }
         long expected = head.index() - position.index();
-        if (entries.size() != expected || entries.isEmpty() || !entries.getLast().id().equals(head.entry())) {
-            throw EtcdException.damaged(keys.log(), "has %d new entries instead of %d".formatted(entries.size(), expected));
+        if (entries.size() != expected
+                || entries.isEmpty()
+                || !entries.getLast().id().equals(head.entry())) {
+            throw EtcdException.damaged(
+                    keys.log(),
+                    "has %d new entries instead of %d".formatted(entries.size(), expected));
         }
         return Optional.of(entries);
     }
@@ -94,7 +102,11 @@ record StoredLog(EtcdConnection etcd, EtcdKeys keys) {
     }
 
     private Head headIn(EtcdConnection.Result result) {
-        EtcdValue head = result.first().orElseThrow(() -> etcd.fail(EtcdException.damaged(keys.head(), "is missing")));
-        return new Head(new EntryId(head.text()), head.version(), head.modRevision(), result.revision());
+        EtcdValue head =
+                result.first()
+                        .orElseThrow(
+                                () -> etcd.fail(EtcdException.damaged(keys.head(), "is missing")));
+        return new Head(
+                new EntryId(head.text()), head.version(), head.modRevision(), result.revision());
     }
 }

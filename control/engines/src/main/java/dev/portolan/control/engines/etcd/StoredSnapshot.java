@@ -2,9 +2,11 @@ package dev.portolan.control.engines.etcd;
 
 import com.google.common.collect.Iterators;
 import com.google.common.io.CountingOutputStream;
+
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.SnapshotCodec;
 import dev.portolan.model.control.Term;
+
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -41,9 +43,22 @@ record StoredSnapshot(EtcdConnection etcd, EtcdKeys keys) {
      * @param entry the last entry included, with its index, term and time
      * @param stateBytes the size of the state before compression
      */
-    record Manifest(String id, int chunks, long stateBytes, String entry, long index, long term, long timeMillis) {
+    record Manifest(
+            String id,
+            int chunks,
+            long stateBytes,
+            String entry,
+            long index,
+            long term,
+            long timeMillis) {
         EtcdPosition position() {
-            return new EtcdPosition(new EntryId(entry), index, Instant.ofEpochMilli(timeMillis), new Term(term), Optional.empty(), 0);
+            return new EtcdPosition(
+                    new EntryId(entry),
+                    index,
+                    Instant.ofEpochMilli(timeMillis),
+                    new Term(term),
+                    Optional.empty(),
+                    0);
         }
     }
 
@@ -51,7 +66,10 @@ record StoredSnapshot(EtcdConnection etcd, EtcdKeys keys) {
     record Current(Manifest manifest, long modRevision) {}
 
     Current current() {
-        EtcdValue value = etcd.get(keys.manifest()).first().orElseThrow(() -> EtcdException.damaged(keys.manifest(), "is missing"));
+        EtcdValue value =
+                etcd.get(keys.manifest())
+                        .first()
+                        .orElseThrow(() -> EtcdException.damaged(keys.manifest(), "is missing"));
         return new Current(value.json(Manifest.class), value.modRevision());
     }
 
@@ -60,14 +78,21 @@ record StoredSnapshot(EtcdConnection etcd, EtcdKeys keys) {
                 IntStream.range(0, snapshot.manifest().chunks())
                         .mapToObj(number -> readChunk(snapshot, number))
                         .iterator();
-        try (var in = new GZIPInputStream(new SequenceInputStream(Iterators.asEnumeration(chunks)), BUFFER_BYTES)) {
+        try (var in =
+                new GZIPInputStream(
+                        new SequenceInputStream(Iterators.asEnumeration(chunks)), BUFFER_BYTES)) {
             return SnapshotCodec.read(new BufferedInputStream(in, BUFFER_BYTES));
         } catch (IOException | UncheckedIOException e) {
-            throw EtcdException.damaged(keys.chunks(snapshot.manifest().id()), "cannot be unpacked (" + e.getMessage() + ")");
+            throw EtcdException.damaged(
+                    keys.chunks(snapshot.manifest().id()),
+                    "cannot be unpacked (" + e.getMessage() + ")");
         }
     }
 
-    /** Explains a missing part of a snapshot or of the log after it, which a newer snapshot may have deleted. */
+    /**
+     * Explains a missing part of a snapshot or of the log after it, which a newer snapshot may have
+     * deleted.
+     */
     EtcdException missing(Current snapshot, String key) {
         return current().equals(snapshot)
                 ? EtcdException.damaged(key, "is missing")
@@ -81,13 +106,16 @@ record StoredSnapshot(EtcdConnection etcd, EtcdKeys keys) {
      * @return etcd's revision afterwards, or empty if another node's snapshot came between
      */
     OptionalLong replace(Current previous, EtcdPosition position, FederationState state) {
-        Supplier<EtcdTransaction> guard = () -> new EtcdTransaction()
-                .ifUnchanged(keys.manifest(), previous.modRevision())
-                .ifPresent(keys.entry(position.entry()));
+        Supplier<EtcdTransaction> guard =
+                () ->
+                        new EtcdTransaction()
+                                .ifUnchanged(keys.manifest(), previous.modRevision())
+                                .ifPresent(keys.entry(position.entry()));
         // Interrupted attempts leave chunks behind.
         return etcd.commit(deleteChunksExcept(previous.manifest().id(), guard.get()))
                 .flatMap(_ -> stage(position, state, guard))
-                .flatMap(last -> etcd.commit(last.delete(keys.log(), keys.segment(position.segment()))))
+                .flatMap(last ->
+                        etcd.commit(last.delete(keys.log(), keys.segment(position.segment()))))
                 .map(result -> OptionalLong.of(result.revision()))
                 .orElseGet(OptionalLong::empty);
     }
@@ -98,10 +126,13 @@ record StoredSnapshot(EtcdConnection etcd, EtcdKeys keys) {
      *
      * @param guard supplies a transaction with the conditions for each write
      */
-    Optional<EtcdTransaction> stage(EtcdPosition position, FederationState state, Supplier<EtcdTransaction> guard) {
+    Optional<EtcdTransaction> stage(
+            EtcdPosition position, FederationState state, Supplier<EtcdTransaction> guard) {
         ChunkWriter chunks = new ChunkWriter(guard);
         long stateBytes;
-        try (var out = new CountingOutputStream(new BufferedOutputStream(fastGzip(chunks), BUFFER_BYTES))) {
+        try (var out =
+                new CountingOutputStream(
+                        new BufferedOutputStream(fastGzip(chunks), BUFFER_BYTES))) {
             SnapshotCodec.write(state, out);
             stateBytes = out.getCount();
         } catch (IOException | UncheckedIOException e) {
@@ -110,14 +141,24 @@ record StoredSnapshot(EtcdConnection etcd, EtcdKeys keys) {
             }
             throw new IllegalStateException("cannot encode the state", e);
         }
-        var manifest = new Manifest(chunks.id, chunks.written + 1, stateBytes, position.entry().value(),
-                position.index(), position.term().value(), position.time().toEpochMilli());
-        return Optional.of(deleteChunksExcept(chunks.id, chunks.putBuffered()).put(keys.manifest(), EtcdValue.toJson(manifest)));
+        var manifest =
+                new Manifest(
+                        chunks.id,
+                        chunks.written + 1,
+                        stateBytes,
+                        position.entry().value(),
+                        position.index(),
+                        position.term().value(),
+                        position.time().toEpochMilli());
+        return Optional.of(
+                deleteChunksExcept(chunks.id, chunks.putBuffered())
+                        .put(keys.manifest(), EtcdValue.toJson(manifest)));
     }
 
     private InputStream readChunk(Current snapshot, int number) {
         String key = keys.chunk(snapshot.manifest().id(), number);
-        return new ByteArrayInputStream(etcd.getPatiently(key).first().orElseThrow(() -> missing(snapshot, key)).bytes());
+        return new ByteArrayInputStream(
+                etcd.getPatiently(key).first().orElseThrow(() -> missing(snapshot, key)).bytes());
     }
 
     private EtcdTransaction deleteChunksExcept(String id, EtcdTransaction transaction) {
@@ -174,8 +215,10 @@ record StoredSnapshot(EtcdConnection etcd, EtcdKeys keys) {
 
         /** Another node deletes unfinished chunks all at once, so the first stands for all. */
         EtcdTransaction putBuffered() {
-            EtcdTransaction transaction = written == 0 ? guard.get() : guard.get().ifPresent(keys.chunk(id, 0));
-            return transaction.put(keys.chunk(id, written), Arrays.copyOf(buffer.array(), buffer.position()));
+            EtcdTransaction transaction =
+                    written == 0 ? guard.get() : guard.get().ifPresent(keys.chunk(id, 0));
+            return transaction.put(
+                    keys.chunk(id, written), Arrays.copyOf(buffer.array(), buffer.position()));
         }
     }
 }

@@ -39,8 +39,8 @@ import java.util.stream.Collectors;
  *       again.
  * </ul>
  *
- * <p>Every node of the etcd engine applies {@link #from} to recover from a restored etcd, so a change
- * to its result needs a {@link FeatureLevel}.
+ * <p>Every node of the etcd engine applies {@link #from} to recover from a restored etcd, so a
+ * change to its result needs a {@link FeatureLevel}.
  */
 public final class RestoredState {
     /**
