@@ -1,11 +1,8 @@
 package dev.portolan.daemon;
 
-import dev.portolan.api.security.CertificateAuthorityException;
-import dev.portolan.control.store.backup.BackupException;
-import dev.portolan.control.store.encryption.EncryptionException;
-import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.command.AgentCommand;
 import dev.portolan.daemon.command.BackupCommand;
+import dev.portolan.daemon.command.CompletionCommand;
 import dev.portolan.daemon.command.ConfigCommand;
 import dev.portolan.daemon.command.DaemonCommand;
 import dev.portolan.daemon.command.DemoCommand;
@@ -14,7 +11,9 @@ import dev.portolan.daemon.command.DoctorCommand;
 import dev.portolan.daemon.command.DrCommand;
 import dev.portolan.daemon.command.DrainCommand;
 import dev.portolan.daemon.command.EncryptionCommand;
+import dev.portolan.daemon.command.ExitCode;
 import dev.portolan.daemon.command.ExplainCommand;
+import dev.portolan.daemon.command.FailureReporter;
 import dev.portolan.daemon.command.JoinCommand;
 import dev.portolan.daemon.command.JoinTokenCommand;
 import dev.portolan.daemon.command.NodesCommand;
@@ -26,16 +25,12 @@ import dev.portolan.daemon.command.VolumeAgentCommand;
 import dev.portolan.daemon.command.WhatIfCommand;
 import dev.portolan.dns.socket.UdpSocket;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.MemberException;
-import dev.portolan.model.net.PemException;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.ScopeType;
 
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.util.List;
 
 /**
@@ -75,6 +70,7 @@ public final class Portolan {
                     NodesCommand.class,
                     BackupCommand.class,
                     EncryptionCommand.class,
+                    CompletionCommand.class,
                     HelpCommand.class);
 
     private Portolan() {}
@@ -87,7 +83,12 @@ public final class Portolan {
             // Prepare UDP socket support in parallel with argument parsing.
             Thread.ofPlatform().daemon().name("sockets").start(UdpSocket::warmUp);
         }
-        System.exit(commandLine(commandsToLoad(arguments)).execute(arguments));
+        int exitCode = commandLine(commandsToLoad(arguments)).execute(arguments);
+        if (exitCode == ExitCode.SUCCESS.value() && System.out.checkError()) {
+            System.err.println("error: cannot write to standard output");
+            exitCode = ExitCode.OUTPUT_LOST.value();
+        }
+        System.exit(exitCode);
     }
 
     private static ClusterName parseClusterName(String text) {
@@ -102,10 +103,7 @@ public final class Portolan {
         return arguments.length > 0 && arguments[0].equals("dns");
     }
 
-    /**
-     * Returns the command line with all subcommands. It prints expected failures without a stack
-     * trace and exits with 1.
-     */
+    /** Returns the command line with all subcommands. It prints failures without a stack trace. */
     public static CommandLine commandLine() {
         return commandLine(COMMANDS);
     }
@@ -120,30 +118,13 @@ public final class Portolan {
 
     private static CommandLine commandLine(List<Class<?>> commands) {
         CommandLine commandLine = new CommandLine(new Portolan());
+        var failures = new FailureReporter();
+        commandLine.addMixin("failures", failures);
         commands.forEach(commandLine::addSubcommand);
         commandLine.registerConverter(ClusterName.class, Portolan::parseClusterName);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-        commandLine.setExecutionExceptionHandler((exception, command, result) -> {
-            if (exception instanceof ClientException
-                    || exception instanceof BackupException
-                    || exception instanceof EncryptionException
-                    || exception instanceof CertificateAuthorityException
-                    || exception instanceof PemException
-                    || exception instanceof MemberException) {
-                command.getErr().println("error: " + exception.getMessage());
-                return 1;
-            }
-            if (exception instanceof NoSuchFileException
-                    || exception instanceof AccessDeniedException) {
-                String reason =
-                        exception instanceof NoSuchFileException
-                                ? "no such file or directory"
-                                : "permission denied";
-                command.getErr().println("error: " + exception.getMessage() + ": " + reason);
-                return 1;
-            }
-            throw exception;
-        });
+
+        commandLine.setExecutionStrategy(failures);
         return commandLine;
     }
 

@@ -1,5 +1,6 @@
 package dev.portolan.daemon.client;
 
+import dev.portolan.daemon.client.ClientException.Reason;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
@@ -69,7 +70,8 @@ public final class ControlClient implements AutoCloseable {
                             () -> sendAsync(method, path, contentType, body)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ClientException("interrupted while waiting for " + kubeconfig.server(), e);
+            throw new ClientException(
+                    Reason.NO_RESULT, "interrupted while waiting for " + kubeconfig.server(), e);
         }
     }
 
@@ -91,7 +93,10 @@ public final class ControlClient implements AutoCloseable {
     /** Returns a successful response, or throws a {@link ClientException} that names the action. */
     public static Answer require(Answer answer, String action) {
         if (!answer.isSuccess()) {
-            throw new ClientException(action + ": " + answer.status() + " " + answer.message());
+            // The API answers 503 only if the request had no effect.
+            throw new ClientException(
+                    answer.status() == 503 ? Reason.UNREACHABLE : reasonOf(answer.status()),
+                    action + ": " + answer.status() + " " + answer.message());
         }
         return answer;
     }
@@ -123,12 +128,20 @@ public final class ControlClient implements AutoCloseable {
         return client.sendAsync(request.build(), byte[].class);
     }
 
+    /**
+     * Classifies an unusable response. Only a 3xx or 4xx status shows that nothing was executed.
+     */
+    private static Reason reasonOf(int status) {
+        return status >= 300 && status < 500 ? Reason.REJECTED : Reason.NO_RESULT;
+    }
+
     private Answer answer(HttpResponse<byte[]> response) {
         try {
             return new Answer(
                     response.code(), Document.parse(response.body()), response.headers("warning"));
         } catch (DocumentException e) {
             throw new ClientException(
+                    reasonOf(response.code()),
                     kubeconfig.server()
                             + " answered "
                             + response.code()

@@ -1,5 +1,7 @@
 package dev.portolan.daemon.client;
 
+import dev.portolan.daemon.client.ClientException.Reason;
+
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -11,6 +13,8 @@ import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.client.InvalidStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -118,8 +122,17 @@ public final class GrpcCaller implements AutoCloseable {
             GrpcClientResponse<?, ?> response, Throwable failure) {
         String message = response.statusMessage();
         return failure instanceof InvalidStatusException && message != null && !message.isEmpty()
-                ? new ClientException(message)
+                ? new ClientException(reasonOf(response.status()), message)
                 : failure;
+    }
+
+    /** A call can consist of several writes, so even UNAVAILABLE does not rule out an effect. */
+    private static Reason reasonOf(@Nullable GrpcStatus status) {
+        return switch (status) {
+            case UNKNOWN, DEADLINE_EXCEEDED, UNAVAILABLE, INTERNAL, CANCELLED -> Reason.NO_RESULT;
+            case null -> Reason.NO_RESULT;
+            default -> Reason.REJECTED;
+        };
     }
 
     @Override

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.members.connect.KubeconfigReader;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
@@ -53,7 +52,7 @@ record KubeconfigEntry(KubeconfigReader.Section section) {
         try {
             return text(field).isEmpty()
                     ? Optional.empty()
-                    : Optional.of(Files.readString(resolve(text(field))));
+                    : Optional.of(InputFile.read(resolve(text(field))));
         } catch (IOException e) {
             throw new ClientException(this + " names a " + field + " that cannot be read", e);
         }

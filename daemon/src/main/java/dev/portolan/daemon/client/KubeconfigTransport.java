@@ -1,6 +1,9 @@
 package dev.portolan.daemon.client;
 
+import com.google.common.base.Throwables;
+
 import dev.portolan.api.security.IssuedCertificate;
+import dev.portolan.daemon.client.ClientException.Reason;
 import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.model.net.PemException;
 
@@ -12,6 +15,8 @@ import io.vertx.core.http.HttpVersion;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +26,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+
+import javax.net.ssl.SSLHandshakeException;
 
 /** The fabric8 HTTP client for a kubeconfig, with its own event loop. Thread-safe. */
 final class KubeconfigTransport implements AutoCloseable {
@@ -79,17 +86,32 @@ final class KubeconfigTransport implements AutoCloseable {
         try {
             return request.get().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | RejectedExecutionException | IllegalStateException e) {
-            throw e.getCause() instanceof ClientException refused
-                    ? refused
-                    : new ClientException(
-                            "no answer from " + target,
-                            Objects.requireNonNullElse(e.getCause(), e));
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            if (cause instanceof ClientException explained) {
+                throw explained;
+            }
+            throw failedToConnect(cause)
+                    ? new ClientException(
+                            Reason.UNREACHABLE,
+                            "cannot connect to " + target,
+                            Throwables.getRootCause(cause))
+                    : new ClientException(Reason.NO_RESULT, "no answer from " + target, cause);
         } catch (PemException e) {
             throw new ClientException("cannot connect to " + target, e);
         } catch (TimeoutException e) {
             throw new ClientException(
+                    Reason.NO_RESULT,
                     "no answer from " + target + " within " + TIMEOUT.toSeconds() + " s");
         }
+    }
+
+    /** Returns true only for failures that occur before the first byte of a request is sent. */
+    private static boolean failedToConnect(Throwable failure) {
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause ->
+                        cause instanceof ConnectException
+                                || cause instanceof UnknownHostException
+                                || cause instanceof SSLHandshakeException);
     }
 
     /** Closes all connections, and stops the event loop in the background. */

@@ -85,7 +85,7 @@ public final class UserKubeconfig {
         Map<String, String> files = new LinkedHashMap<>();
         for (Path file : existing) {
             try {
-                files.put(file.toString(), Files.readString(file));
+                files.put(file.toString(), InputFile.read(file));
             } catch (IOException e) {
                 throw new ClientException("cannot read the kubeconfig " + file, e);
             }

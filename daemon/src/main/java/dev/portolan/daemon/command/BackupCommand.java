@@ -17,7 +17,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
@@ -39,30 +38,11 @@ import java.util.concurrent.Callable;
             RestoreCommand.class
         })
 public final class BackupCommand {
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
 
-    @Option(
-            names = {"-o", "--output"},
-            scope = ScopeType.INHERIT,
-            paramLabel = "text|json",
-            description = "The output format (default: text).")
-    private OutputFormat output = OutputFormat.TEXT;
-
-    enum OutputFormat {
-        TEXT,
-        JSON
-    }
-
-    /** Prints the text or the JSON, depending on {@code --output}. */
+    /** Prints the result of a subcommand. */
     void print(String text, JsonNode json) {
-        spec.commandLine()
-                .getOut()
-                .print(
-                        switch (output) {
-                            case TEXT -> text;
-                            case JSON -> json.toPrettyString() + "\n";
-                        });
-        spec.commandLine().getOut().flush();
+        output.print(json, text);
     }
 
     /** {@code portolan backup create FILE}. */

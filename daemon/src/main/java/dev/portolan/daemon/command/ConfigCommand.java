@@ -1,19 +1,19 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.config.ConfigProblem;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
+import dev.portolan.daemon.client.InputFile;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
@@ -23,6 +23,8 @@ import java.util.concurrent.Callable;
         description = "Validates a control node's settings.",
         subcommands = ConfigCommand.Check.class)
 public final class ConfigCommand {
+    record CheckResult(String file, boolean valid, List<ConfigProblem> problems) {}
+
     /**
      * {@code portolan config check FILE}: exits with 0 if the settings are valid; otherwise prints
      * every error and exits with 1.
@@ -31,7 +33,7 @@ public final class ConfigCommand {
             name = "check",
             description = "Validates a settings file and prints every error with its line number.")
     static final class Check implements Callable<Integer> {
-        @Spec private CommandSpec spec;
+        @Mixin private OutputOptions output;
 
         @Parameters(paramLabel = "FILE", description = "The YAML settings file.")
         private Path file;
@@ -44,17 +46,20 @@ public final class ConfigCommand {
 
         @Override
         public Integer call() throws IOException {
-            PrintWriter out = spec.commandLine().getOut();
+
             ConfigSources sources =
                     new ConfigSources(
-                            file.toString(), Files.readString(file), System.getenv(), overrides);
+                            file.toString(), InputFile.read(file), System.getenv(), overrides);
             return switch (ConfigReader.read(sources)) {
                 case ConfigResult.Valid valid -> {
-                    out.println(file + ": ok, node " + valid.config().node().name());
+                    output.print(
+                            new CheckResult(file.toString(), true, List.of()),
+                            file + ": ok, node " + valid.config().node().name());
                     yield 0;
                 }
                 case ConfigResult.Invalid invalid -> {
-                    spec.commandLine().getErr().println(invalid.describe());
+                    output.printProblems(invalid.describe());
+                    output.print(new CheckResult(file.toString(), false, invalid.problems()), "");
                     yield 1;
                 }
             };

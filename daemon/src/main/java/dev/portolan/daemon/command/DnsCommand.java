@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -194,28 +195,47 @@ public final class DnsCommand implements Callable<Integer> {
                     "Validates a Corefile, and prints its zones and plugins or all its errors.")
     int check(
             @Parameters(paramLabel = "COREFILE", description = "The Corefile to validate.")
-                    Path file)
+                    Path file,
+            @Mixin OutputOptions output)
             throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
         List<CorefileProblem> problems;
+        List<ServerBlockSummary> blocks = new ArrayList<>();
         try {
             Corefile parsed = readCorefile(file);
             problems = DnsServer.check(parsed, DnsOptions.DEFAULT);
-            if (problems.isEmpty()) {
-                for (var block : parsed.blocks()) {
-                    String zones =
-                            String.join(" ", block.keys().stream().map(key -> key.text()).toList());
-                    String plugins = String.join(" ", block.directives().keySet());
-                    out.println(zones + ": " + (plugins.isEmpty() ? "nothing" : plugins));
-                }
-                out.flush();
-                return 0;
+            for (var block : parsed.blocks()) {
+                blocks.add(
+                        new ServerBlockSummary(
+                                block.keys().stream().map(key -> key.text()).toList(),
+                                List.copyOf(block.directives().keySet())));
             }
         } catch (CorefileException e) {
             problems = e.problems();
         }
-        spec.commandLine().getErr().println(describe(problems));
-        return 1;
+        var result = new CheckResult(file.toString(), problems.isEmpty(), problems, blocks);
+        if (!result.valid()) {
+            output.printProblems(describe(problems));
+        }
+        output.print(
+                result,
+                result.valid()
+                        ? String.join("\n", blocks.stream().map(ServerBlockSummary::text).toList())
+                        : "");
+        return result.valid() ? 0 : 1;
+    }
+
+    record CheckResult(
+            String file,
+            boolean valid,
+            List<CorefileProblem> problems,
+            List<ServerBlockSummary> serverBlocks) {}
+
+    record ServerBlockSummary(List<String> zones, List<String> plugins) {
+        String text() {
+            return String.join(" ", zones)
+                    + ": "
+                    + (plugins.isEmpty() ? "nothing" : String.join(" ", plugins));
+        }
     }
 
     private static Corefile readCorefile(Path file) throws IOException {

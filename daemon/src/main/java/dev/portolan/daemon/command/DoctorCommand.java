@@ -11,9 +11,7 @@ import dev.portolan.model.cluster.ClusterName;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +32,6 @@ import java.util.stream.Gatherers;
 public final class DoctorCommand implements Callable<Integer> {
     private static final int CONCURRENT_MEMBERS = 8;
 
-    @Spec private CommandSpec spec;
     @Mixin private ControlAccessOptions server;
 
     @Mixin private MemberAccessOptions access;
@@ -69,7 +66,7 @@ public final class DoctorCommand implements Callable<Integer> {
                                                             member, Optional.ofNullable(admin)))))
                     .forEach(findings::putAll);
         }
-        spec.commandLine().getOut().println(output.render(findings, text(findings)));
+        output.print(findings, text(findings));
         return findings.values().stream()
                         .flatMap(List::stream)
                         .anyMatch(finding -> finding.result() == DoctorFinding.Result.FAILED)

@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -40,7 +38,7 @@ import java.util.Optional;
         subcommands = {DrRestoreCommand.class, DrFetchCommand.class},
         description = "Shows and recovers applications whose volumes are replicated.")
 public final class DrCommand {
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
     @Mixin private ControlAccessOptions server;
 
     /** The option that chooses the new primary. */
@@ -59,7 +57,7 @@ public final class DrCommand {
     static final class MoveOptions {
         @Mixin private ApplicationSelection selection = new ApplicationSelection();
         @Mixin private TargetOption target = new TargetOption();
-        @Mixin private OutputOptions output = new OutputOptions();
+        @Mixin private ChangeTracker change = new ChangeTracker();
 
         @Option(
                 names = {"-y", "--yes"},
@@ -83,11 +81,11 @@ public final class DrCommand {
             description =
                     "Shows each application's primary, the age of its copies, and its last"
                             + " recovery.")
-    void status(@Mixin ApplicationSelection selection, @Mixin OutputOptions output) {
+    void status(@Mixin ApplicationSelection selection) {
         UserKubeconfig config = server.kubeconfig();
         try (ControlClient control = new ControlClient(config)) {
             var report = new ProtectionReport(selection.find(new RecoveryClient(control), config));
-            print(out(), output.render(report, report.text(Instant.now())));
+            output.print(report, report.text(Instant.now()));
         }
     }
 
@@ -104,8 +102,7 @@ public final class DrCommand {
                             paramLabel = "failover|relocate|failback",
                             defaultValue = "failover",
                             description = "The move to plan (default: failover).")
-                    RecoveryOperation.Type type,
-            @Mixin OutputOptions output) {
+                    RecoveryOperation.Type type) {
         UserKubeconfig config = server.kubeconfig();
         try (ControlClient control = new ControlClient(config)) {
             var client = new RecoveryClient(control);
@@ -115,7 +112,7 @@ public final class DrCommand {
                             selection.require(client, config),
                             Optional.ofNullable(target.member),
                             client.readyMembers());
-            print(out(), output.render(plan, plan.report(Instant.now())));
+            output.print(plan, plan.report(Instant.now()));
             return plan.hasProblems() ? 1 : 0;
         }
     }
@@ -196,6 +193,7 @@ public final class DrCommand {
                     "Deletes the unreplicated writes that former primaries have kept. This cannot"
                             + " be undone.")
     void discard(
+            @Mixin ChangeTracker change,
             @Mixin ApplicationSelection selection,
             @Option(
                             names = "--epoch",
@@ -216,8 +214,7 @@ public final class DrCommand {
                     // An earlier request stays in the spec until its member has carried it out.
                     if (epoch.map(chosen -> chosen == kept.epoch().value()).orElse(true)
                             || application.spec().discard().contains(kept.id())) {
-                        print(
-                                out(),
+                        output.progress(
                                 application.qualifiedName()
                                         + ": "
                                         + ProtectionReport.describe(kept));
@@ -231,10 +228,17 @@ public final class DrCommand {
                         "no such unreplicated writes are kept; see `portolan dr status`");
             }
             if (!yes) {
-                confirm(out());
+                confirm();
             }
+            change.beginSteps(
+                    "run `portolan dr status`, which lists the writes until a member has deleted"
+                            + " them");
             discards.forEach(client::discard);
-            print(out(), "each member deletes them as soon as it is reachable");
+            Map<String, List<Divergence.Id>> discarded = new LinkedHashMap<>();
+            discards.forEach((application, ids) -> discarded.put(application.qualifiedName(), ids));
+            output.print(
+                    Map.of("discarded", discarded),
+                    "each member deletes them as soon as it is reachable");
         }
     }
 
@@ -245,7 +249,7 @@ public final class DrCommand {
             Optional<DrillOptions> drill)
             throws InterruptedException, IOException {
         UserKubeconfig config = server.kubeconfig();
-        PrintWriter progress = options.output.isJson() ? spec.commandLine().getErr() : out();
+
         try (ControlClient control = new ControlClient(config)) {
             var client = new RecoveryClient(control);
             RecoveryPlan plan =
@@ -254,7 +258,7 @@ public final class DrCommand {
                             options.selection.require(client, config),
                             Optional.ofNullable(options.target.member),
                             client.readyMembers());
-            print(progress, plan.report(Instant.now()));
+            output.progress(plan.report(Instant.now()));
             if (plan.movesNothing()) {
                 throw new ClientException(
                         "no application can "
@@ -262,28 +266,44 @@ public final class DrCommand {
                                 + "; nothing was changed");
             }
             attestStopped.ifPresent(member ->
-                    print(
-                            progress,
+                    output.progress(
                             "You attest that these applications have stopped on "
                                     + member
                                     + " and cannot restart there. Portolan does not check this."));
             if (!options.yes) {
-                confirm(progress);
+                confirm();
             }
+            options.change.beginSteps("run `kubectl get recoveryoperations -A`");
             List<RecoveryRun.Outcome> outcomes =
-                    new RecoveryRun(client, progress, Duration.ofSeconds(options.timeoutSeconds))
+                    new RecoveryRun(
+                                    client,
+                                    output.progressWriter(),
+                                    Duration.ofSeconds(options.timeoutSeconds))
                             .execute(plan, attestStopped, drill);
             long moved = outcomes.stream().filter(RecoveryRun.Outcome::succeeded).count();
-            print(
-                    out(),
-                    options.output.render(
-                            new MoveResult(plan, outcomes),
-                            moved + " of " + outcomes.size() + " succeeded"));
-            return moved == outcomes.size() ? 0 : 1;
+            output.print(
+                    new MoveResult(plan, outcomes),
+                    moved + " of " + outcomes.size() + " succeeded");
+            return exitCode(outcomes).value();
         }
     }
 
-    static void confirm(PrintWriter prompt) throws IOException {
+    /** Returns the code of the least certain outcome. */
+    static ExitCode exitCode(List<RecoveryRun.Outcome> outcomes) {
+        List<RecoveryRun.State> states = outcomes.stream().map(RecoveryRun.Outcome::state).toList();
+        if (states.contains(RecoveryRun.State.Unknown)) {
+            return ExitCode.OUTCOME_UNKNOWN;
+        }
+        if (states.contains(RecoveryRun.State.Running)) {
+            return ExitCode.UNFINISHED;
+        }
+        return outcomes.stream().allMatch(RecoveryRun.Outcome::succeeded)
+                ? ExitCode.SUCCESS
+                : ExitCode.FAILURE;
+    }
+
+    void confirm() throws IOException {
+        PrintWriter prompt = output.progressWriter();
         prompt.print("Proceed? [y/N] ");
         prompt.flush();
         String answer =
@@ -295,13 +315,8 @@ public final class DrCommand {
         }
     }
 
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
-    }
-
-    static void print(PrintWriter writer, String text) {
-        writer.println(text);
-        writer.flush();
+    OutputOptions output() {
+        return output;
     }
 
     /** Returns the control cluster's kubeconfig, for subcommands in other classes. */

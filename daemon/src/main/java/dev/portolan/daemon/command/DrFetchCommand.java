@@ -11,17 +11,15 @@ import dev.portolan.model.volume.ProtectedApplication;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -32,7 +30,7 @@ import java.util.concurrent.Callable;
                 "Downloads the writes that a former primary or a restore has kept, as one tar file"
                         + " per volume group and epoch. Needs kubectl.")
 final class DrFetchCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+
     @ParentCommand private DrCommand dr;
     @Mixin private ApplicationSelection selection;
 
@@ -74,34 +72,33 @@ final class DrFetchCommand implements Callable<Integer> {
                 new ArrayList<>(List.of("kubectl", "--kubeconfig=" + memberKubeconfig));
         memberContext.ifPresent(context -> kubectl.add("--context=" + context));
         var fetcher = new DivergenceFetcher(kubectl, Files.createDirectories(directory));
-        PrintWriter out = spec.commandLine().getOut();
-        int fetched = 0;
+        OutputOptions output = dr.output();
+        List<String> files = new ArrayList<>();
         for (ProtectedApplication application : applications) {
             for (Divergence.Located kept : application.status().divergences()) {
                 if (kept.isInClaims()) {
-                    out.println(
+                    output.progress(
                             "skipped; export them with the storage's tools: "
                                     + ProtectionReport.describe(kept));
                 } else if (epoch.orElse(kept.epoch().value()) == kept.epoch().value()) {
                     Optional<String> pod = fetcher.findAgent(kept);
-                    out.println(
+                    output.progress(
                             (pod.isPresent()
                                             ? "fetching: "
                                             : "skipped, because the kubeconfig is for another"
                                                     + " member: ")
                                     + ProtectionReport.describe(kept));
-                    out.flush();
                     if (pod.isPresent()) {
-                        out.println("wrote " + fetcher.fetch(pod.get(), application, kept));
-                        fetched++;
+                        files.add(fetcher.fetch(pod.get(), application, kept).toString());
+                        output.progress("wrote " + files.getLast());
                     }
                 }
             }
         }
-        out.flush();
-        if (fetched == 0) {
+        if (files.isEmpty()) {
             throw new ClientException("that member keeps no such writes; see `portolan dr status`");
         }
+        output.print(Map.of("files", files), "");
         return 0;
     }
 }

@@ -15,13 +15,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -37,10 +34,10 @@ import java.util.concurrent.Callable;
                 "Rolls an application's volumes back to an older snapshot. The application"
                         + " restarts, and loses the later writes.")
 final class DrRestoreCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+
     @ParentCommand private DrCommand dr;
     @Mixin private ApplicationSelection selection;
-    @Mixin private OutputOptions output;
+    @Mixin private ChangeTracker change;
 
     @ArgGroup(multiplicity = "1")
     private PointOptions point = new PointOptions();
@@ -86,7 +83,7 @@ final class DrRestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         UserKubeconfig config = dr.kubeconfig();
-        PrintWriter out = spec.commandLine().getOut();
+        OutputOptions output = dr.output();
         try (ControlClient control = new ControlClient(config)) {
             var client = new RecoveryClient(control);
             List<ProtectedApplication> selected = selection.require(client, config);
@@ -96,8 +93,7 @@ final class DrRestoreCommand implements Callable<Integer> {
             if (point.list) {
                 Map<String, List<RestorePoint>> points =
                         selected.getFirst().status().restorePoints();
-                DrCommand.print(
-                        out, output.render(points, RestorePlan.table(points, Instant.now())));
+                output.print(points, RestorePlan.table(points, Instant.now()));
                 return 0;
             }
             RestorePlan plan =
@@ -108,20 +104,21 @@ final class DrRestoreCommand implements Callable<Integer> {
                                     Optional.ofNullable(point.generation)
                                             .map(number -> new Generation(Math.max(0, number))),
                                     Optional.empty()));
-            PrintWriter progress = output.isJson() ? spec.commandLine().getErr() : out;
-            DrCommand.print(progress, plan.report(Instant.now()));
+            output.progress(plan.report(Instant.now()));
             if (!yes) {
-                DrCommand.confirm(progress);
+                dr.confirm();
             }
+            change.begin(RecoveryRun.howToCheck(plan.application().namespace()));
             RecoveryRun.Outcome outcome =
-                    new RecoveryRun(client, progress, Duration.ofSeconds(timeoutSeconds))
+                    new RecoveryRun(
+                                    client,
+                                    output.progressWriter(),
+                                    Duration.ofSeconds(timeoutSeconds))
                             .execute(plan);
-            DrCommand.print(
-                    out,
-                    output.render(
-                            new Result(plan.points(), outcome),
-                            outcome.succeeded() ? "restored" : "the restore did not complete"));
-            return outcome.succeeded() ? 0 : 1;
+            output.print(
+                    new Result(plan.points(), outcome),
+                    outcome.succeeded() ? "restored" : "the restore did not complete");
+            return DrCommand.exitCode(List.of(outcome)).value();
         }
     }
 }

@@ -7,12 +7,10 @@ import dev.portolan.daemon.client.UserKubeconfig;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
@@ -23,10 +21,11 @@ import java.util.concurrent.Callable;
         name = "drain",
         description =
                 "Marks a member cluster unschedulable, moves its workloads elsewhere, and waits"
-                        + " until it is empty. Exits with 1 if workloads remain.")
+                        + " until it is empty. Exits with 1 if workloads cannot leave.")
 public final class DrainCommand implements Callable<Integer> {
 
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
+    @Mixin private ChangeTracker change;
     @Mixin private ControlAccessOptions server;
 
     @Parameters(paramLabel = "CLUSTER", description = "The member cluster to drain.")
@@ -43,29 +42,37 @@ public final class DrainCommand implements Callable<Integer> {
                             + " timeout.")
     private int timeoutSeconds = 600;
 
+    /**
+     * The result of the command.
+     *
+     * @param remaining the workloads that still run on a drained cluster
+     */
+    record Result(String cluster, boolean schedulable, List<DrainWaiter.Remaining> remaining) {}
+
     @Override
     public Integer call() throws InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
         UserKubeconfig config = server.kubeconfig();
+        String check = "run `portolan status`, which marks a drained member as Drained";
         try (PlacementClient placementClient = new PlacementClient(config, server.grpcPort())) {
+            change.begin(check);
             var _ =
                     placementClient.drain(
                             DrainRequest.newBuilder().setCluster(cluster).setUndo(undo).build());
             if (undo) {
-                out.println(cluster + " is schedulable again");
-                out.flush();
+                output.print(
+                        new Result(cluster, true, List.of()), cluster + " is schedulable again");
                 return 0;
             }
+            change.beginSteps(check);
             try (ControlClient control = new ControlClient(config)) {
-                boolean empty =
-                        new DrainWaiter(cluster, timeoutSeconds)
-                                .await(control, placementClient, out);
-                out.println(
+                var waiter = new DrainWaiter(cluster, timeoutSeconds);
+                ExitCode result = waiter.await(control, placementClient, output.progressWriter());
+                output.print(
+                        new Result(cluster, false, waiter.remaining()),
                         "to make it schedulable again, run `portolan drain --undo "
                                 + cluster
                                 + "`");
-                out.flush();
-                return empty ? 0 : 1;
+                return result.value();
             }
         }
     }

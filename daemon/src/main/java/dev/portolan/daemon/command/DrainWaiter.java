@@ -36,18 +36,31 @@ final class DrainWaiter {
     }
 
     /**
-     * Waits and prints progress. Returns false if the timeout expires or no remaining workload can
-     * move.
+     * Waits and prints progress. The result is FAILURE if no remaining workload can move, and
+     * UNFINISHED after the timeout.
      */
-    boolean await(ControlClient control, PlacementClient placementClient, PrintWriter out)
+    ExitCode await(ControlClient control, PlacementClient placementClient, PrintWriter out)
             throws InterruptedException {
-        out.println(
+        Optional<String> end =
                 POLLER.await(
-                                Duration.ofSeconds(timeoutSeconds),
-                                () -> poll(control, placementClient, out))
-                        .orElseGet(this::timeoutMessage));
+                        Duration.ofSeconds(timeoutSeconds),
+                        () -> poll(control, placementClient, out));
+        out.println(end.orElseGet(this::timeoutMessage));
         out.flush();
-        return remaining.isEmpty();
+        return end.isEmpty()
+                ? ExitCode.UNFINISHED
+                : remaining.isEmpty() ? ExitCode.SUCCESS : ExitCode.FAILURE;
+    }
+
+    /** A workload that has not left the cluster. */
+    record Remaining(String namespace, String workload) {}
+
+    List<Remaining> remaining() {
+        return remaining.stream()
+                .map(placement ->
+                        new Remaining(
+                                placement.namespace().name(), placement.workload().toString()))
+                .toList();
     }
 
     /** Returns the final message, or empty while workloads can still move. */
@@ -75,7 +88,7 @@ final class DrainWaiter {
                 remaining.stream()
                         .map(placement -> row(placement, placement.status().reason()))
                         .toList();
-        return "timed out after %d s; workloads remain on %s:\n%s"
+        return "timed out after %d s; workloads remain on %s:\n%s\nthe drain continues; to follow it, run the same command again"
                 .formatted(timeoutSeconds, cluster, table(rows));
     }
 

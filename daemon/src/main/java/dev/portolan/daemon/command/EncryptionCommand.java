@@ -9,15 +9,15 @@ import dev.portolan.model.resource.ResourceKey;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /**
@@ -26,7 +26,7 @@ import java.util.TreeMap;
  */
 @Command(name = "encryption", description = "Manages the keys that encrypt Secrets at rest.")
 public final class EncryptionCommand {
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
     @Mixin private ControlAccessOptions server;
 
     @Command(name = "add-key", description = "Adds a new key to a key file, or creates the file.")
@@ -35,17 +35,22 @@ public final class EncryptionCommand {
         SecretKeyset keyset =
                 isNew ? SecretKeyset.generate() : SecretKeyset.read(file).withNewKey();
         PrivateFiles.write(file, keyset.toJson());
-        if (isNew) {
-            print("Created " + file + " with the key " + keyset.primary() + ".");
-            print(
-                    "If your nodes already have a key file, stop and add a key to that one."
-                            + " Replacing it makes all Secrets unreadable.");
-        } else {
-            print("Added key " + keyset.primary() + " to " + file + ".");
-        }
-        print(
-                "Back up the file and copy it to every node. The key is used once all nodes have"
-                        + " it.");
+        String summary =
+                isNew
+                        ? "Created "
+                                + file
+                                + " with the key "
+                                + keyset.primary()
+                                + ".\n"
+                                + "If your nodes already have a key file, stop and add a key to"
+                                + " that one. Replacing it makes all Secrets unreadable."
+                        : "Added key " + keyset.primary() + " to " + file + ".";
+        output.print(
+                Map.of("file", file.toString(), "added", keyset.primary(), "created", isNew),
+                summary
+                        + "\n"
+                        + "Back up the file and copy it to every node. The key is used once all"
+                        + " nodes have it.");
     }
 
     @Command(
@@ -63,7 +68,9 @@ public final class EncryptionCommand {
                             + "; see `portolan encryption status`");
         }
         PrivateFiles.write(file, remaining.toJson());
-        print("Removed key " + keyId + " from " + file + ". Older backups still need it.");
+        output.print(
+                Map.of("file", file.toString(), "removed", keyId),
+                "Removed key " + keyId + " from " + file + ". Older backups still need it.");
     }
 
     @Command(
@@ -73,10 +80,11 @@ public final class EncryptionCommand {
                             + " all Secrets use the active one.")
     int status() {
         EncryptionStatus status = readStatus();
-        print("active key: " + status.active().orElse("none"));
-        print("stored Secrets use: " + describe(status.inUse()));
+        var text = new StringJoiner("\n").add("active key: " + status.active().orElse("none"));
+        text.add("stored Secrets use: " + describe(status.inUse()));
         new TreeMap<>(status.nodes())
-                .forEach((node, keys) -> print("node " + node + " holds: " + describe(keys)));
+                .forEach((node, keys) -> text.add("node " + node + " holds: " + describe(keys)));
+        output.print(status, text.toString());
         return status.isSettled() && Set.copyOf(status.nodes().values()).size() == 1 ? 0 : 1;
     }
 
@@ -94,9 +102,5 @@ public final class EncryptionCommand {
 
     private static String describe(List<String> keys) {
         return keys.isEmpty() ? "none" : String.join(", ", keys);
-    }
-
-    private void print(String line) {
-        spec.commandLine().getOut().println(line);
     }
 }

@@ -36,6 +36,7 @@ public final class ExplainCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     @Mixin private ScoreDetailsOption scores;
+    @Mixin private OutputOptions output;
 
     @Parameters(
             paramLabel = "KIND/NAME",
@@ -58,6 +59,18 @@ public final class ExplainCommand implements Callable<Integer> {
                             + " decision takes effect after the revision that it is based on.")
     private long revision;
 
+    /**
+     * The result of the command.
+     *
+     * @param original the decision as it was made, with every cluster's scores
+     * @param current the decision that the scheduler would make now
+     */
+    record Explanation(
+            Placement.Spec spec,
+            Placement.Status status,
+            Optional<DecisionDetails> original,
+            Optional<DecisionDetails> current) {}
+
     @Override
     public Integer call() throws InterruptedException {
         String[] parts = workload.split("/", -1);
@@ -70,8 +83,10 @@ public final class ExplainCommand implements Callable<Integer> {
                 Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
         try (ControlClient client = new ControlClient(config)) {
             Placement placement = findPlacement(client, workloadNamespace, parts[0], parts[1]);
-            spec.commandLine().getOut().print(report(config, placement));
-            spec.commandLine().getOut().flush();
+            Explanation found = explain(config, placement);
+            output.print(
+                    found,
+                    ExplainReport.of(placement, found.original(), found.current(), scores.table()));
             return 0;
         }
     }
@@ -103,10 +118,11 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     /**
-     * Builds the report. If the gRPC API cannot supply every cluster's scores, falls back to those
-     * stored in the Placement.
+     * Fetches the decisions. If the gRPC API cannot supply every cluster's scores, falls back to
+     * those stored in the Placement.
      */
-    private String report(UserKubeconfig config, Placement placement) throws InterruptedException {
+    private Explanation explain(UserKubeconfig config, Placement placement)
+            throws InterruptedException {
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
             Optional<DecisionDetails> original =
                     DecisionDetails.fetchOriginal(client, placement, new Revision(revision));
@@ -119,10 +135,11 @@ public final class ExplainCommand implements Callable<Integer> {
                     revision == 0
                             ? Optional.of(DecisionDetails.dryRun(client, placement))
                             : Optional.empty();
-            return ExplainReport.of(placement, original, current, scores.table());
+            return new Explanation(placement.spec(), placement.status(), original, current);
         } catch (ClientException e) {
             printPartialReportNote(e.getMessage());
-            return ExplainReport.of(placement, Optional.empty(), Optional.empty(), scores.table());
+            return new Explanation(
+                    placement.spec(), placement.status(), Optional.empty(), Optional.empty());
         }
     }
 

@@ -12,14 +12,12 @@ import dev.portolan.model.cluster.MemberException;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -38,12 +36,8 @@ public final class JoinCommand implements Callable<Integer> {
         VALUES
     }
 
-    /** The output formats of a dry run. */
-    enum Format {
-        YAML
-    }
-
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
+    @Mixin private ChangeTracker change;
     @Mixin private ControlAccessOptions server;
 
     @Mixin private MemberAccessOptions access;
@@ -62,12 +56,6 @@ public final class JoinCommand implements Callable<Integer> {
     private boolean dryRun;
 
     @Option(
-            names = {"-o", "--output"},
-            paramLabel = "yaml",
-            description = "The format of a dry run.")
-    private Optional<Format> format = Optional.empty();
-
-    @Option(
             names = "--only",
             paramLabel = "member|control|values",
             description =
@@ -77,10 +65,10 @@ public final class JoinCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (!dryRun && (format.isPresent() || only.isPresent())) {
-            throw new ClientException("--output and --only need --dry-run");
+        if (!dryRun && only.isPresent()) {
+            throw new ClientException("--only needs --dry-run");
         }
-        PrintWriter out = spec.commandLine().getOut();
+
         UserKubeconfig config = server.kubeconfig();
         try (var control = new ControlClient(config);
                 ClusterClient cluster =
@@ -91,24 +79,28 @@ public final class JoinCommand implements Callable<Integer> {
                                                         + " --member-kubeconfig FILE"))) {
             var join = new MemberJoin(new MemberRegistry(control), config, cluster, options);
             if (dryRun) {
-                for (Part part : only.map(List::of).orElse(List.of(Part.MEMBER, Part.CONTROL))) {
-                    out.print(
-                            switch (part) {
-                                case MEMBER -> join.memberYaml();
-                                case CONTROL -> join.controlYaml();
-                                case VALUES -> join.valuesYaml();
-                            });
-                }
+                output.printManifests(
+                        only.map(List::of).orElse(List.of(Part.MEMBER, Part.CONTROL)).stream()
+                                .map(part ->
+                                        switch (part) {
+                                            case MEMBER -> join.memberYaml();
+                                            case CONTROL -> join.controlYaml();
+                                            case VALUES -> join.valuesYaml();
+                                        })
+                                .toList());
             } else {
-                join.run(Duration.ofSeconds(timeoutSeconds), out::println);
+                change.beginSteps("run `portolan status`; to finish, run the same command again");
+                join.run(Duration.ofSeconds(timeoutSeconds), output::progress);
+                output.print(Map.of("joined", name.value()), "");
             }
         } catch (MemberException e) {
             throw new ClientException(
+                    FailureReporter.reasonOf(e),
                     e.getMessage()
                             + "; check that --member-kubeconfig reaches the cluster as an"
                             + " administrator, and run the same command again");
         }
-        out.flush();
+
         return 0;
     }
 }

@@ -11,10 +11,8 @@ import dev.portolan.model.cluster.MemberCluster;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +28,8 @@ import java.util.concurrent.Callable;
                 "Prints a Secret with a single-use registration token for a member's agent in pull"
                         + " mode.")
 public final class JoinTokenCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
+    @Mixin private ChangeTracker change;
     @Mixin private ControlAccessOptions server;
 
     @Parameters(paramLabel = "NAME", description = "The member cluster.")
@@ -58,13 +57,13 @@ public final class JoinTokenCommand implements Callable<Integer> {
                                             "a join token needs `mode: Pull` and a credentialsRef"
                                                     + " in the spec of "
                                                     + name));
+            change.begin("see whether the previous token still works, or just issue another");
             JoinToken token = registry.issueJoinToken(secret.key(), Duration.ofSeconds(ttlSeconds));
-            spec.commandLine()
-                    .getOut()
-                    .println(
-                            ManifestYaml.of(
+            output.printManifests(
+                    List.of(
+                            new ManifestYaml(
                                     "Apply this to " + name + " within " + ttlSeconds + " s.",
-                                    List.of(token.memberSecret())));
+                                    List.of(token.memberSecret()))));
         }
         return 0;
     }

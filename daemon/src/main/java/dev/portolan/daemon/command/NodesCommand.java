@@ -15,12 +15,11 @@ import io.vertx.grpc.common.ServiceMethod;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
+import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
@@ -36,7 +35,7 @@ import java.util.concurrent.Callable;
             NodesCommand.Transfer.class
         })
 public final class NodesCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+    private static final String CHECK = "run `portolan nodes`";
 
     @Mixin private OutputOptions output;
     @Mixin private ControlAccessOptions server;
@@ -45,7 +44,7 @@ public final class NodesCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ListNodesResponse nodes =
                 callServer(NodeServiceGrpcClient.ListNodes, ListNodesRequest.getDefaultInstance());
-        print(output.isJson() ? NodesReport.json(nodes) : NodesReport.table(nodes));
+        output.print(NodesReport.json(nodes), NodesReport.table(nodes));
         return 0;
     }
 
@@ -56,11 +55,6 @@ public final class NodesCommand implements Callable<Integer> {
         }
     }
 
-    private void print(String text) {
-        spec.commandLine().getOut().println(text);
-        spec.commandLine().getOut().flush();
-    }
-
     /** {@code portolan nodes add b=10.0.0.2:7443}. */
     @Command(
             name = "add",
@@ -69,6 +63,7 @@ public final class NodesCommand implements Callable<Integer> {
                             + " caught up.")
     static final class Add implements Callable<Integer> {
         @ParentCommand private NodesCommand nodes;
+        @Mixin private ChangeTracker change;
 
         @Parameters(
                 paramLabel = "NAME=HOST:PORT",
@@ -84,6 +79,7 @@ public final class NodesCommand implements Callable<Integer> {
             }
             String name = node.substring(0, separator);
             HostPort address = parseAddress(node.substring(separator + 1));
+            change.begin(CHECK);
             nodes.callServer(
                     NodeServiceGrpcClient.AddNode,
                     AddNodeRequest.newBuilder()
@@ -91,7 +87,8 @@ public final class NodesCommand implements Callable<Integer> {
                             .setHost(address.host())
                             .setPort(address.port())
                             .build());
-            nodes.print(
+            nodes.output.print(
+                    Map.of("added", name, "address", address.toString()),
                     "added node "
                             + name
                             + "; it becomes a voter once it is running and has caught up");
@@ -115,6 +112,7 @@ public final class NodesCommand implements Callable<Integer> {
                             + " must be added again.")
     static final class Remove implements Callable<Integer> {
         @ParentCommand private NodesCommand nodes;
+        @Mixin private ChangeTracker change;
 
         @Parameters(paramLabel = "NAME", description = "The node to remove.")
         private String node;
@@ -128,10 +126,17 @@ public final class NodesCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws InterruptedException {
+            change.begin(
+                    CHECK
+                            + ". A node stops when it is removed, so if your kubeconfig points to "
+                            + node
+                            + ", ask another node");
             nodes.callServer(
                     NodeServiceGrpcClient.RemoveNode,
                     RemoveNodeRequest.newBuilder().setName(node).setForce(force).build());
-            nodes.print("removed node " + node + "; stop it and empty its data directory");
+            nodes.output.print(
+                    Map.of("removed", node),
+                    "removed node " + node + "; stop it and empty its data directory");
             return 0;
         }
     }
@@ -142,6 +147,7 @@ public final class NodesCommand implements Callable<Integer> {
             description = "Transfers leadership to another node, for example before maintenance.")
     static final class Transfer implements Callable<Integer> {
         @ParentCommand private NodesCommand nodes;
+        @Mixin private ChangeTracker change;
 
         @Parameters(
                 paramLabel = "NAME",
@@ -151,12 +157,13 @@ public final class NodesCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws InterruptedException {
+            change.begin(CHECK);
             String leader =
                     nodes.callServer(
                                     NodeServiceGrpcClient.TransferLeadership,
                                     TransferLeadershipRequest.newBuilder().setTo(node).build())
                             .getLeader();
-            nodes.print(leader + " is the leader");
+            nodes.output.print(Map.of("leader", leader), leader + " is the leader");
             return 0;
         }
     }

@@ -36,7 +36,7 @@ final class NodesReport {
      * "10.0.0.1:7443", "role": "leader", "entriesBehind": 0, "silentMillis": 0}]}}. The last two
      * fields are omitted if unknown.
      */
-    static String json(ListNodesResponse nodes) {
+    static ObjectNode json(ListNodesResponse nodes) {
         ObjectNode root = Json.mapper().createObjectNode().put("seenBy", nodes.getSeenBy());
         var list = root.putArray("nodes");
         for (ControlNode node : nodes.getNodesList()) {
@@ -50,7 +50,7 @@ final class NodesReport {
                         .put("silentMillis", node.getProgress().getSilentMillis());
             }
         }
-        return root.toPrettyString();
+        return root;
     }
 
     /** Returns each node with its role, in one line. */

@@ -2,6 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.grpc.v1.PlaceRequest;
 import dev.portolan.api.grpc.v1.PlacementDecision;
+import dev.portolan.daemon.client.InputFile;
 import dev.portolan.daemon.client.PlacementClient;
 import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.report.DecisionDetails;
@@ -9,13 +10,9 @@ import dev.portolan.daemon.report.ExplainReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -28,7 +25,8 @@ import java.util.concurrent.Callable;
         name = "place",
         description = "Schedules one manifest through the gRPC API and prints the decision.")
 public final class PlaceCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
+    @Mixin private ChangeTracker change;
 
     @Mixin private ScoreDetailsOption scores;
 
@@ -48,19 +46,21 @@ public final class PlaceCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         PlaceRequest request =
                 PlaceRequest.newBuilder()
-                        .setManifest(Files.readString(file))
+                        .setManifest(InputFile.read(file))
                         .setDryRun(dryRun)
                         .setAllVerdicts(true)
                         .build();
         UserKubeconfig config = server.kubeconfig();
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
+            if (!dryRun) {
+                change.begin("run `kubectl get -f " + file + "`");
+            }
             print(client.place(request).getDecision());
         }
         return 0;
     }
 
-    private void print(PlacementDecision decision) {
-        PrintWriter out = spec.commandLine().getOut();
+    private void print(PlacementDecision decision) throws IOException {
         DecisionDetails details = DecisionDetails.of(decision);
         String title =
                 "%s/%s %s"
@@ -68,14 +68,15 @@ public final class PlaceCommand implements Callable<Integer> {
                                 decision.getWorkload().getKind().toLowerCase(Locale.ROOT),
                                 decision.getWorkload().getName(),
                                 dryRun ? "would be placed on" : "is placed on");
-        out.println(
+        output.print(
+                ProtoJson.of(decision),
                 ExplainReport.header(
-                        title,
-                        details.clusters(),
-                        decision.getReason(),
-                        decision.getPolicy(),
-                        details.basedOn()));
-        out.print(scores.table().format(details.verdicts()));
-        out.flush();
+                                title,
+                                details.clusters(),
+                                decision.getReason(),
+                                decision.getPolicy(),
+                                details.basedOn())
+                        + "\n"
+                        + scores.table().format(details.verdicts()));
     }
 }

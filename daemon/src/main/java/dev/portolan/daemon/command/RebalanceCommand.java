@@ -9,10 +9,9 @@ import dev.portolan.daemon.report.ExplainReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +27,8 @@ import java.util.concurrent.Callable;
         description =
                 "Moves replicas between clusters, in waves, to improve the overall placement.")
 public final class RebalanceCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
+    @Mixin private ChangeTracker change;
 
     @Mixin private ControlAccessOptions server;
 
@@ -48,9 +48,12 @@ public final class RebalanceCommand implements Callable<Integer> {
     private int waves;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         UserKubeconfig config = server.kubeconfig();
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
+            if (!dryRun) {
+                change.begin("run `kubectl get rebalances`");
+            }
             RebalanceResponse response =
                     client.rebalance(
                             RebalanceRequest.newBuilder()
@@ -58,10 +61,9 @@ public final class RebalanceCommand implements Callable<Integer> {
                                     .setReplicas(replicas)
                                     .setWaves(waves)
                                     .build());
-            spec.commandLine()
-                    .getOut()
-                    .print(dryRun ? report(response) : startedMessage(response.getName()));
-            spec.commandLine().getOut().flush();
+            output.print(
+                    ProtoJson.of(response),
+                    dryRun ? report(response) : startedMessage(response.getName()));
         }
         return 0;
     }

@@ -5,11 +5,11 @@ import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.InputFile;
 
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class SettingsOptions {
      * @throws ClientException if the settings are invalid; the message lists every error
      */
     PortolanConfig read(Map<String, String> extraOverrides) throws IOException {
-        String yaml = file.isPresent() ? Files.readString(file.get()) : "";
+        String yaml = file.isPresent() ? InputFile.read(file.get()) : "";
         String sourceName = file.map(Path::toString).orElse("defaults");
         Map<String, String> allOverrides = new HashMap<>(overrides);
         allOverrides.putAll(extraOverrides);

@@ -15,8 +15,6 @@ import dev.portolan.model.resource.ResourceType;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -26,7 +24,7 @@ import java.util.concurrent.Callable;
         name = "status",
         description = "Shows the control nodes, the member clusters, and any problems.")
 public final class StatusCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+
     @Mixin private ControlAccessOptions server;
     @Mixin private OutputOptions output;
 
@@ -43,7 +41,7 @@ public final class StatusCommand implements Callable<Integer> {
                             members,
                             placements,
                             list(control, ResourceType.SERVICE_IMPORTS).size());
-            spec.commandLine().getOut().println(output.render(status, status.text()));
+            output.print(status, status.text());
         }
         return 0;
     }

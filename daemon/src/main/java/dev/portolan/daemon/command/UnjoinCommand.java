@@ -2,6 +2,7 @@ package dev.portolan.daemon.command;
 
 import dev.portolan.api.grpc.v1.DrainRequest;
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ClientException.Reason;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.PlacementClient;
 import dev.portolan.daemon.join.ClusterClient;
@@ -11,11 +12,10 @@ import dev.portolan.model.cluster.ClusterName;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -29,7 +29,8 @@ import java.util.concurrent.Callable;
                 "Moves a member's workloads elsewhere, removes it from the federation, and cleans"
                         + " it up. It also works while the member is down.")
 public final class UnjoinCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
+    @Mixin private ChangeTracker change;
     @Mixin private ControlAccessOptions server;
 
     @Mixin private MemberAccessOptions access;
@@ -57,14 +58,21 @@ public final class UnjoinCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (var control = new ControlClient(server.kubeconfig());
                 ClusterClient admin = access.open(name).orElse(null)) {
-            new MemberUnjoin(
-                            name,
-                            new MemberRegistry(control),
-                            Optional.ofNullable(admin),
-                            orphan,
-                            force,
-                            spec.commandLine().getOut()::println)
-                    .run(() -> evacuate(control));
+            boolean cleanedUp =
+                    new MemberUnjoin(
+                                    name,
+                                    new MemberRegistry(control),
+                                    Optional.ofNullable(admin),
+                                    orphan,
+                                    force,
+                                    output::progress)
+                            .run(
+                                    () ->
+                                            change.beginSteps(
+                                                    "run `portolan status`; to finish, run the same"
+                                                            + " command again"),
+                                    () -> evacuate(control));
+            output.print(Map.of("removed", name.value(), "cleanedUp", cleanedUp), "");
         }
         return 0;
     }
@@ -75,9 +83,12 @@ public final class UnjoinCommand implements Callable<Integer> {
             var _ =
                     placementClient.drain(
                             DrainRequest.newBuilder().setCluster(name.value()).build());
-            if (!new DrainWaiter(name.value(), timeoutSeconds)
-                    .await(control, placementClient, spec.commandLine().getOut())) {
+            ExitCode drain =
+                    new DrainWaiter(name.value(), timeoutSeconds)
+                            .await(control, placementClient, output.progressWriter());
+            if (drain != ExitCode.SUCCESS) {
                 throw new ClientException(
+                        drain == ExitCode.UNFINISHED ? Reason.UNFINISHED : Reason.REJECTED,
                         "%s is still a member, because workloads remain on it. Keep them with --orphan, delete them with --force, or cancel with `portolan drain --undo %s`"
                                 .formatted(name, name));
             }

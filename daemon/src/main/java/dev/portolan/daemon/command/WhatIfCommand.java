@@ -7,6 +7,7 @@ import dev.portolan.api.grpc.v1.WhatIfRequest;
 import dev.portolan.api.grpc.v1.WhatIfResponse;
 import dev.portolan.api.grpc.v1.WorkloadReference;
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.InputFile;
 import dev.portolan.daemon.client.PlacementClient;
 import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.report.DecisionDetails;
@@ -14,13 +15,10 @@ import dev.portolan.daemon.report.ExplainReport;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +34,7 @@ import java.util.stream.Collectors;
         name = "what-if",
         description = "Simulates a change and shows which workloads would move. Changes nothing.")
 public final class WhatIfCommand {
-    @Spec private CommandSpec spec;
+    @Mixin private OutputOptions output;
 
     @Mixin private ControlAccessOptions server;
 
@@ -47,7 +45,7 @@ public final class WhatIfCommand {
                             arity = "1..*",
                             description = "The member clusters.")
                     List<String> clusters)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         return simulate(
                 clusters.stream()
                         .map(name -> Supposition.newBuilder().setLostCluster(name).build())
@@ -61,7 +59,7 @@ public final class WhatIfCommand {
                             arity = "1..*",
                             description = "The member clusters.")
                     List<String> clusters)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         return simulate(
                 clusters.stream()
                         .map(name -> Supposition.newBuilder().setDrainedCluster(name).build())
@@ -75,17 +73,14 @@ public final class WhatIfCommand {
     int add(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
             throws IOException, InterruptedException {
         return simulate(
-                List.of(Supposition.newBuilder().setAddedCluster(Files.readString(file)).build()));
+                List.of(Supposition.newBuilder().setAddedCluster(InputFile.read(file)).build()));
     }
 
     @Command(description = "Simulates applying a workload, a policy or a quota.")
     int apply(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file)
             throws IOException, InterruptedException {
         return simulate(
-                List.of(
-                        Supposition.newBuilder()
-                                .setAppliedManifest(Files.readString(file))
-                                .build()));
+                List.of(Supposition.newBuilder().setAppliedManifest(InputFile.read(file)).build()));
     }
 
     @Command(description = "Simulates scaling a workload.")
@@ -103,7 +98,7 @@ public final class WhatIfCommand {
                                     "The workload's namespace (default: from the kubeconfig"
                                             + " context).")
                     String namespace)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         int slash = workload.indexOf('/');
         if (slash < 1) {
             throw new ClientException(
@@ -131,13 +126,12 @@ public final class WhatIfCommand {
                                 .build()));
     }
 
-    private int simulate(List<Supposition> changes) throws InterruptedException {
+    private int simulate(List<Supposition> changes) throws IOException, InterruptedException {
         UserKubeconfig config = server.kubeconfig();
         try (PlacementClient client = new PlacementClient(config, server.grpcPort())) {
             WhatIfResponse response =
                     client.whatIf(WhatIfRequest.newBuilder().addAllSuppositions(changes).build());
-            spec.commandLine().getOut().print(report(response));
-            spec.commandLine().getOut().flush();
+            output.print(ProtoJson.of(response), report(response));
         }
         return 0;
     }

@@ -32,6 +32,7 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
                         progress);
         if (blocker.isPresent()) {
             throw new ClientException(
+                    ClientException.Reason.UNFINISHED,
                     "the join is not complete after "
                             + timeout.toSeconds()
                             + " s: "

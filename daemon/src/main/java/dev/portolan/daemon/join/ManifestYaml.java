@@ -8,18 +8,16 @@ import dev.portolan.model.resource.Document;
 
 import java.util.List;
 
-/** Prints manifests for {@code kubectl apply -f}. */
-public final class ManifestYaml {
+/** Manifests for {@code kubectl apply -f}, with a comment that says where to apply them. */
+public record ManifestYaml(String comment, List<Document> objects) {
     private static final YAMLMapper YAML =
             YAMLMapper.builder()
                     .enable(YAMLGenerator.Feature.LITERAL_BLOCK_STYLE)
                     .disable(YAMLGenerator.Feature.SPLIT_LINES)
                     .build();
 
-    private ManifestYaml() {}
-
-    /** Returns a comment followed by one YAML document for each object. */
-    public static String of(String comment, List<Document> objects) {
+    /** Returns the comment followed by one YAML document for each object. */
+    public String text() {
         StringBuilder yaml = new StringBuilder();
         comment.lines().forEach(line -> yaml.append("# ").append(line).append('\n'));
         try {

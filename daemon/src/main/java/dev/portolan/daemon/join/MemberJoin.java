@@ -76,16 +76,16 @@ public final class MemberJoin {
     }
 
     /** Returns the objects for the member as YAML, with the change to CoreDNS as a comment. */
-    public String memberYaml() {
-        return ManifestYaml.of(
+    public ManifestYaml memberYaml() {
+        return new ManifestYaml(
                 "Apply these objects to the member.\n"
                         + CoreDnsForwarding.instructions(installation.resolvers()),
                 memberObjects());
     }
 
     /** Returns the values for the agent's Helm chart as YAML. */
-    public String valuesYaml() {
-        return ManifestYaml.of(
+    public ManifestYaml valuesYaml() {
+        return new ManifestYaml(
                 "Values for the chart portolan-agent. They hold no credentials.",
                 List.of(chart().values()));
     }
@@ -95,7 +95,7 @@ public final class MemberJoin {
     }
 
     /** Returns the MemberCluster as YAML, with the step that provides credentials as a comment. */
-    public String controlYaml() {
+    public ManifestYaml controlYaml() {
         String credentials =
                 installation.mode() == ConnectionMode.Pull
                         ? "portolan join-token "
@@ -104,7 +104,7 @@ public final class MemberJoin {
                         : "portolan join "
                                 + installation.member()
                                 + " --member-kubeconfig MEMBER_KUBECONFIG --skip-dns";
-        return ManifestYaml.of(
+        return new ManifestYaml(
                 "Apply this object to the control cluster. Credentials are never printed; create"
                         + " them with:\n"
                         + "  "

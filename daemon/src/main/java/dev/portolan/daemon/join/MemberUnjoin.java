@@ -35,16 +35,19 @@ public record MemberUnjoin(
     /**
      * Drains the member, unregisters it, and cleans it up.
      *
+     * @param beforeChanges runs once the checks have passed
+     * @return true if the cleanup is complete
      * @throws ClientException before any change, if the kubeconfig points to a different cluster
      */
-    public void run(Evacuation evacuation) throws InterruptedException {
+    public boolean run(Runnable beforeChanges, Evacuation evacuation) throws InterruptedException {
         Optional<MemberCluster> member =
                 admin.isPresent() ? registry.find(name) : Optional.of(registry.require(name));
         if (member.flatMap(found -> found.condition(MemberCluster.READY))
                 .filter(ready -> ready.reason().equals("DuplicateCluster"))
                 .isPresent()) {
+            beforeChanges.run();
             unregister();
-            return; // The same cluster is also registered under another name, and its objects
+            return true; // The same cluster is also registered under another name, and its objects
             // belong to that member.
         }
         if (!force) {
@@ -55,11 +58,13 @@ public record MemberUnjoin(
         try {
             Optional<ClusterClient> cluster =
                     admin.or(() -> stored).filter(client -> verifyIdentity(client, member));
+            beforeChanges.run();
             if (member.isPresent() && !orphan && !force) {
                 evacuate(member.get(), cluster.isPresent(), evacuation);
             }
             unregister();
             cleanUp(cluster);
+            return cluster.isPresent() && admin.isPresent();
         } finally {
             stored.ifPresent(ClusterClient::close);
         }

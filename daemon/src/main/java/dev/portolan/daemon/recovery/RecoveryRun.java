@@ -2,6 +2,7 @@ package dev.portolan.daemon.recovery;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.volume.DrillOptions;
 import dev.portolan.model.volume.DrillResult;
 import dev.portolan.model.volume.Epoch;
@@ -46,9 +47,20 @@ public final class RecoveryRun {
             String application,
             String operation,
             boolean succeeded,
+            State state,
             String message,
             Optional<Recovery> recovery,
             Optional<DrillResult> drill) {}
+
+    /** The certainty of an outcome. */
+    public enum State {
+        /** The move succeeded, failed or was skipped. */
+        Ended,
+        /** The operation was created, and had not ended at the timeout. */
+        Running,
+        /** The request to create the operation got no result. */
+        Unknown
+    }
 
     public RecoveryRun(RecoveryClient client, PrintWriter progress, Duration waveTimeout) {
         this.client = client;
@@ -115,14 +127,16 @@ public final class RecoveryRun {
                         .findFirst()
                         .orElse(move.problem());
         if (!problem.isEmpty()) {
-            fail(application, "", problem);
+            fail(application, "", State.Ended, problem);
             return Optional.empty();
         }
+        boolean creating = false;
         try {
             // An automatic failover may have made this very move since the plan was shown.
             ProtectedApplication.Status status =
                     client.application(move.namespace(), move.application()).status();
             Epoch expected = status.primary().equals(move.to()) ? status.epoch() : move.epoch();
+            creating = true;
             RecoveryOperation operation =
                     client.create(
                             move.namespace(),
@@ -138,9 +152,25 @@ public final class RecoveryRun {
             print(application, "created recoveryoperation/" + operation.name());
             return Optional.of(operation);
         } catch (ClientException e) {
-            fail(application, "", String.valueOf(e.getMessage()));
+            if (creating && e.reason() == ClientException.Reason.NO_RESULT) {
+                fail(
+                        application,
+                        "",
+                        State.Unknown,
+                        e.getMessage()
+                                + ". The change may have been made. To check, "
+                                + howToCheck(move.namespace())
+                                + ".");
+            } else {
+                fail(application, "", State.Ended, e.getMessage() + "; no operation was created");
+            }
             return Optional.empty();
         }
+    }
+
+    /** Returns the advice for finding out whether an operation was created. */
+    public static String howToCheck(Namespace namespace) {
+        return "run `kubectl get recoveryoperations -n " + namespace + "`";
     }
 
     private void await(List<RecoveryOperation> running) throws InterruptedException {
@@ -153,6 +183,7 @@ public final class RecoveryRun {
             fail(
                     applicationOf(operation),
                     operation.name(),
+                    State.Running,
                     "not finished after %d s; it continues: kubectl get recoveryoperation %s -n %s -o wide --watch"
                             .formatted(
                                     waveTimeout.toSeconds(),
@@ -173,7 +204,7 @@ public final class RecoveryRun {
             return false;
         }
         if (found.isEmpty()) {
-            fail(application, operation.name(), "the operation was deleted");
+            fail(application, operation.name(), State.Ended, "the operation was deleted");
             return true;
         }
         RecoveryOperation.Status status = found.get();
@@ -196,6 +227,7 @@ public final class RecoveryRun {
                             status.drill()
                                     .map(DrillResult::passed)
                                     .orElse(status.phase() == RecoveryOperation.Phase.Succeeded),
+                            State.Ended,
                             status.message(),
                             status.recovery(),
                             status.drill()));
@@ -203,14 +235,15 @@ public final class RecoveryRun {
         return done;
     }
 
-    private void fail(String application, String operation, String message) {
-        print(application, "Failed: " + message);
+    private void fail(String application, String operation, State state, String message) {
+        print(application, (state == State.Ended ? "Failed: " : "") + message);
         outcomes.put(
                 application,
                 new Outcome(
                         application,
                         operation,
                         false,
+                        state,
                         message,
                         Optional.empty(),
                         Optional.empty()));

@@ -103,6 +103,9 @@ class DrCommandIT {
             assertThat(dr(federation, 1, "failover", "db", "--to", "nowhere", "--yes").out())
                     .contains("nowhere is not a ready member");
 
+            for (String move : List.of("failover", "relocate", "drill")) {
+                assertOutcomeUnknown(federation, move + " db");
+            }
             assertThat(dr(federation, 1, "drill", "--from", home, "--yes").out())
                     .containsSubsequence(
                             "shop/db",
@@ -118,6 +121,7 @@ class DrCommandIT {
             assertThat(dr(federation, 0, "status").out())
                     .contains("Automatic failback to " + home + " is suspended");
 
+            assertOutcomeUnknown(federation, "failback db");
             assertThat(dr(federation, 0, "failback", "db", "--yes").out())
                     .contains("failback from " + away + " to " + home);
             awaitProtected(federation, "db", home);
@@ -170,6 +174,7 @@ class DrCommandIT {
                     .contains(
                             kept.path(), "portolan dr discard db -n shop --epoch " + kept.epoch());
             dr(federation, 1, "discard", "db", "--epoch", "99", "--yes");
+            assertOutcomeUnknown(federation, "discard db");
             dr(federation, 0, "discard", "db", "--yes");
             await().atMost(TIMEOUT).until(() -> status(federation, "db").divergences().isEmpty());
             assertThat(Path.of(kept.path())).doesNotExist();
@@ -179,6 +184,7 @@ class DrCommandIT {
                     status(federation, "cart").restorePoints().get("default").getFirst();
             assertThat(dr(federation, 0, "restore", "cart", "--list").out())
                     .contains(point.time().toString());
+            assertOutcomeUnknown(federation, "restore cart --generation " + point.generation());
             assertThat(
                             dr(
                                             federation,
@@ -206,6 +212,18 @@ class DrCommandIT {
             String namespace = "/api/v1/namespaces/shop";
             ControlClient.require(federation.client().send("DELETE", namespace, "", ""), "delete");
             await().atMost(TIMEOUT).until(() -> federation.client().find(namespace).isEmpty());
+        }
+    }
+
+    private static void assertOutcomeUnknown(TestFederation federation, String command)
+            throws IOException {
+        try (var proxy =
+                new ResponseDroppingProxy(
+                        federation.kubeconfig(), 0, ResponseDroppingProxy.Writes.LOST)) {
+            CommandResult result = proxy.run("dr " + command + " -n shop --yes -o json");
+            assertThat(result.exitCode()).as("%s", result).isEqualTo(4);
+            assertThat(result.err())
+                    .containsSubsequence("The change may have been made", "To check, run");
         }
     }
 

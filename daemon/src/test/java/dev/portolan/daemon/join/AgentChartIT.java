@@ -45,8 +45,8 @@ class AgentChartIT {
         }
         write(
                 "generated/volume-crds.yaml",
-                ManifestYaml.of(NOTICE, MemberCrds.volumeDefinitions()));
-        write("crds/multicluster.yaml", ManifestYaml.of(NOTICE, MemberCrds.definitions()));
+                new ManifestYaml(NOTICE, MemberCrds.volumeDefinitions()).text());
+        write("crds/multicluster.yaml", new ManifestYaml(NOTICE, MemberCrds.definitions()).text());
     }
 
     @ParameterizedTest
@@ -60,7 +60,8 @@ class AgentChartIT {
             applied.addAll(MemberManifests.volumeAgent(installation));
         }
         String values =
-                ManifestYaml.of("", List.of(new AgentChart(installation, volumes).values()));
+                new ManifestYaml("", List.of(new AgentChart(installation, volumes).values()))
+                        .text();
 
         CHART.lint(values);
         assertThat(comparable(KubectlApply.read("chart", CHART.template(values))))
