@@ -1,5 +1,6 @@
 package dev.portolan.control.engines;
 
+import dev.portolan.control.engines.atomix.AtomixInitialState;
 import dev.portolan.control.raft.LogPosition;
 import dev.portolan.control.raft.RaftMembership;
 import dev.portolan.control.raft.RaftSnapshot;
@@ -12,6 +13,7 @@ import dev.portolan.control.store.backup.BackupMetadata;
 import dev.portolan.control.store.log.LogIndex;
 import dev.portolan.control.store.state.FederationState;
 import dev.portolan.control.store.state.RestoredState;
+import dev.portolan.control.store.state.SnapshotCodec;
 import dev.portolan.model.control.NodeAddress;
 
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -28,8 +31,8 @@ import java.util.stream.Stream;
 /**
  * Restores a backup into the data directory of the first node of a new control cluster.
  *
- * <p>All other nodes must join that node with empty disks. If each restored a file of its own,
- * their logs could match in index and term while their states differ.
+ * <p>With the embedded engine, all other nodes must join that node with empty disks. If each
+ * restored a file of its own, their logs could match in index and term while their states differ.
  */
 public final class BackupRestorer {
     private static final String TEMP_SUFFIX = ".unfinished";
@@ -51,16 +54,42 @@ public final class BackupRestorer {
      */
     public static FederationState restore(
             Backup backup, Duration age, Path directory, NodeAddress self, RandomGenerator random) {
+        FederationState state = RestoredState.from(backup.state(), age);
+        create(
+                directory,
+                target -> writeDataDirectory(backup.metadata(), state, target, self, random));
+        return state;
+    }
+
+    /**
+     * Like {@link #restore}, for one node of the Atomix engine. Its membership is fixed, so every
+     * node restores the same backup. They must get the same state at any time, so the revision
+     * jumps as far as for the oldest backup.
+     */
+    public static FederationState restoreToAtomix(Backup backup, Path directory) {
+        FederationState state =
+                RestoredState.from(backup.state(), ChronoUnit.CENTURIES.getDuration());
+        create(
+                directory,
+                target ->
+                        AtomixInitialState.write(
+                                target, state.term(), SnapshotCodec.encode(state)));
+        return state;
+    }
+
+    private interface DirectoryWriter {
+        void writeTo(Path directory) throws IOException;
+    }
+
+    private static void create(Path directory, DirectoryWriter writer) {
         Path target = directory.toAbsolutePath();
         Path tempDirectory = target.resolveSibling(target.getFileName() + TEMP_SUFFIX);
         try {
             requireEmpty(directory);
             deleteRecursively(tempDirectory);
-            FederationState state = RestoredState.from(backup.state(), age);
-            writeDataDirectory(backup.metadata(), state, tempDirectory, self, random);
+            writer.writeTo(tempDirectory);
             Files.move(tempDirectory, target, StandardCopyOption.ATOMIC_MOVE);
             DataDirectories.sync(target.getParent());
-            return state;
         } catch (IOException | UncheckedIOException | IllegalStateException e) {
             cleanUpAfterFailure(tempDirectory, e);
             throw new BackupException(

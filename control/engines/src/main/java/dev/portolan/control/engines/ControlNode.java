@@ -1,7 +1,5 @@
 package dev.portolan.control.engines;
 
-import dev.portolan.control.engines.atomix.AtomixCommandLog;
-import dev.portolan.control.engines.atomix.AtomixOptions;
 import dev.portolan.control.engines.embedded.RaftAdmin;
 import dev.portolan.control.engines.embedded.RaftCommandLog;
 import dev.portolan.control.engines.embedded.RaftOptions;
@@ -61,7 +59,6 @@ import java.util.function.Function;
  */
 public final class ControlNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlNode.class);
-    private static final int ATOMIX_SEGMENT_BYTES = 16 * 1024 * 1024;
     private static final Duration SNAPSHOT_FETCH_TIMEOUT = Duration.ofMinutes(2);
 
     private final ControlOptions options;
@@ -150,8 +147,7 @@ public final class ControlNode implements AutoCloseable {
                             case ETCD ->
                                     EtcdCommandLog.start(options.forEtcd(), replica, fatalHandler);
                             case ATOMIX ->
-                                    AtomixCommandLog.start(
-                                            atomixOptions(options), replica, fatalHandler);
+                                    AtomixLoader.load().start(options, replica, fatalHandler);
                         });
     }
 
@@ -165,17 +161,6 @@ public final class ControlNode implements AutoCloseable {
                 new RaftTiming(options.electionTimeout(), options.heartbeat()),
                 options.credentials(),
                 options.routes());
-    }
-
-    private static AtomixOptions atomixOptions(ControlOptions options) {
-        return new AtomixOptions(
-                options.cluster(),
-                options.nodeId(),
-                options.peers(),
-                options.dataDir(),
-                new RaftTiming(options.electionTimeout(), options.heartbeat()),
-                ATOMIX_SEGMENT_BYTES,
-                options.credentials());
     }
 
     /** Starts a node that logs a fatal error and then halts the JVM. */

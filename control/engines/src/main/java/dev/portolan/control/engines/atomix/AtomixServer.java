@@ -59,6 +59,7 @@ final class AtomixServer {
     private final FsyncGuard fsync;
     private final AppliedIndex appliedIndex;
     private final AtomixServiceType serviceType;
+    private final AtomixInitialState initialState;
     private volatile boolean closed;
 
     /**
@@ -78,6 +79,7 @@ final class AtomixServer {
         this.options = options;
         this.durableIndex = durableIndex;
         this.appliedIndex = appliedIndex;
+        this.initialState = AtomixInitialState.read(options.directory());
         this.fatalHandler =
                 (message, cause) -> {
                     if (!closed) {
@@ -113,6 +115,7 @@ final class AtomixServer {
         service.complete(
                 new AtomixStateMachine(
                         state,
+                        initialState,
                         appliedIndex,
                         fsync,
                         raft::getTerm,
@@ -161,6 +164,9 @@ final class AtomixServer {
 
     /** Forms or rejoins the Raft cluster in the background. */
     void bootstrap() {
+        if (raft.getTerm() < initialState.term()) {
+            raft.setTerm(initialState.term());
+        }
         Set<MemberId> members =
                 options.peers().stream()
                         .map(peer -> MemberId.from(peer.node().value()))
@@ -181,7 +187,12 @@ final class AtomixServer {
      * thread.
      */
     CompletableFuture<LeaderSession> openLeaderSession() {
-        return LeaderSession.open(raft, fsync, appliedIndex::get, serviceType);
+        return LeaderSession.open(
+                raft,
+                fsync,
+                appliedIndex::get,
+                serviceType,
+                initialState.sessionName(raft.getTerm()));
     }
 
     /**

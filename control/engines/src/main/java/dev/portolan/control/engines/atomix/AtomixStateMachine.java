@@ -35,6 +35,7 @@ final class AtomixStateMachine implements PrimitiveService {
     private static final int FORMAT_WITHOUT_FRAGMENTS = 1;
 
     private final StateMachine state;
+    private final AtomixInitialState initialState;
     private final AppliedIndex appliedIndex;
     private final FsyncGuard fsync;
     private final LongSupplier currentTerm;
@@ -56,12 +57,14 @@ final class AtomixStateMachine implements PrimitiveService {
      */
     AtomixStateMachine(
             StateMachine state,
+            AtomixInitialState initialState,
             AppliedIndex appliedIndex,
             FsyncGuard fsync,
             LongSupplier currentTerm,
             FatalHandler fatalHandler,
             Consumer<Runnable> beforeCompaction) {
         this.state = state;
+        this.initialState = initialState;
         this.appliedIndex = appliedIndex;
         this.fsync = fsync;
         this.currentTerm = currentTerm;
@@ -177,7 +180,20 @@ final class AtomixStateMachine implements PrimitiveService {
 
     @Override
     @SuppressWarnings("rawtypes")
-    public void register(Session session) {}
+    public void register(Session session) {
+        try {
+            initialState.requireSameAs(session.memberId().id());
+            if (initialState.exists() && appliedIndex.get() == 0) {
+                initialState.loadInto(state);
+                // Entry 1 is never a command. Counting it makes linearizable reads wait for this
+                // state.
+                appliedIndex.advance(1);
+            }
+        } catch (RuntimeException | Error e) {
+            fatalHandler.stop("the initial state could not be loaded: " + e.getMessage(), e);
+            throw e;
+        }
+    }
 
     @Override
     public void expire(SessionId session) {}

@@ -78,12 +78,16 @@ final class LeaderSession {
      * @param appliedIndex supplies the index of the last locally applied command
      */
     static CompletableFuture<LeaderSession> open(
-            RaftContext raft, FsyncGuard fsync, LongSupplier appliedIndex, AtomixServiceType type) {
+            RaftContext raft,
+            FsyncGuard fsync,
+            LongSupplier appliedIndex,
+            AtomixServiceType type,
+            String name) {
         long term = raft.getTerm();
         RaftRole role = raft.getRaftRole();
         OpenSessionRequest request =
                 OpenSessionRequest.builder()
-                        .withMemberId(MemberId.from("term-" + term))
+                        .withMemberId(MemberId.from(name))
                         .withServiceName(type.name())
                         .withServiceType(type)
                         .withServiceConfig(AtomixServiceType.configuration())
