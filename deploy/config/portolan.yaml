@@ -2,8 +2,13 @@
 # Validate with `portolan config check FILE`. Override a key with --set api.listen=… or PORTOLAN_API_LISTEN=…
 node:
   name: portolan-1                  # a DNS label; must appear in control.peers if that is set
-  dataDir: /var/lib/portolan        # holds the Raft log, snapshots and certificates
+  dataDir: /var/lib/portolan        # holds all files of the node
 control:
+  engine: embedded                  # or etcd, atomix; see docs/guides/engines.md
+  # etcd:                             # only for the engine etcd
+  #   endpoints: ["https://etcd-0.example.org:2379"]
+  #   prefix: /portolan
+  #   tls: {authority: /etc/etcd/ca.crt, certificate: /etc/etcd/client.crt, key: /etc/etcd/client.key}
   raft: 127.0.0.1:7443              # this node's address for Raft traffic
   peers: []                         # 1, 3 or 5 entries {name, address}, including this node; empty for a single node
   join: false                       # true: a node without data waits to be added to a running cluster; see docs/guides/operating.md
@@ -18,7 +23,7 @@ control:
   requestsPerClient: 1024           # recent writes per node that are remembered to deduplicate retries
 api:
   listen: 0.0.0.0:8443
-  pki: /var/lib/portolan/pki        # the certificate authority, which all control nodes share
+  # pki: /etc/portolan/pki            # the keys that all control nodes share; default: pki in node.dataDir
   # tls: {certificate: /etc/portolan/tls.crt, key: /etc/portolan/tls.key}   # served for its DNS names; reloaded when it changes
   # oidc: {issuerUrl: "https://id.example.org", clientId: portolan}         # all keys: docs/guides/security.md
   names: []                         # additional subject alternative names for the serving certificate

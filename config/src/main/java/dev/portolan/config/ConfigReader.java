@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -40,13 +41,22 @@ public final class ConfigReader {
                 : new ConfigResult.Invalid(reader.problems);
     }
 
+    /** Returns the text of a settings file that is equivalent to valid {@code --set} flags. */
+    public static String toSettingsFile(Map<String, String> flags) {
+        ConfigReader reader = new ConfigReader(new ConfigSources("", "", Map.of(), flags));
+        var _ = reader.config();
+        Map<String, Object> values = new TreeMap<>(flags);
+        values.putAll(reader.settings.overriddenLists());
+        return YamlSettings.render(values);
+    }
+
     private PortolanConfig config() {
         PortolanConfig.Node node = node();
         return new PortolanConfig(
                 node,
                 control(node.name()),
                 storage(),
-                api(),
+                api(node.dataDir()),
                 grpc(),
                 fairness(),
                 new SecurityConfigReader(settings).read(),
@@ -77,6 +87,9 @@ public final class ConfigReader {
             }
         }
         boolean join = settings.booleanValue("control.join");
+        var engineSettings = new EngineConfigReader(settings);
+        PortolanConfig.Engine engine = engineSettings.engine();
+        engineSettings.checkMembership(engine, !peers.isEmpty(), join);
         if (join) {
             checkJoin(nodeName, peers);
         } else {
@@ -103,6 +116,8 @@ public final class ConfigReader {
         int historyMegabytes = settings.number("control.historyMegabytes", 64, 1, 1_000_000);
         int requestsPerClient = settings.number("control.requestsPerClient", 1024, 64, 1_000_000);
         return new PortolanConfig.Control(
+                engine,
+                engineSettings.etcd(engine),
                 raft,
                 peers,
                 join,
@@ -174,7 +189,7 @@ public final class ConfigReader {
         }
     }
 
-    private PortolanConfig.Api api() {
+    private PortolanConfig.Api api(Path dataDir) {
         List<PortolanConfig.Token> tokens = new ArrayList<>();
         for (String element : settings.elementKeys("api.tokens")) {
             Optional<Path> file = settings.required(element + ".tokenFile", Path::of);
@@ -186,7 +201,7 @@ public final class ConfigReader {
         }
         return new PortolanConfig.Api(
                 settings.hostPort("api.listen", "0.0.0.0:8443"),
-                settings.path("api.pki", "/var/lib/portolan/pki"),
+                settings.path("api.pki", dataDir.resolve("pki").toString()),
                 settings.textList("api.names"),
                 tokens);
     }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -30,7 +31,8 @@ public record PortolanConfig(
      * The identity and data directory of this control node.
      *
      * @param name a DNS label, unique in the control cluster
-     * @param dataDir the directory for the Raft log, snapshots and certificates
+     * @param dataDir the directory for all files of this node: its state, and by default {@code
+     *     api.pki}
      */
     public record Node(String name, Path dataDir) {}
 
@@ -58,6 +60,10 @@ public record PortolanConfig(
      * The control cluster's settings. The leader's {@code history}, {@code historyMegabytes} and
      * {@code requestsPerClient} apply to all nodes.
      *
+     * @param engine the implementation that replicates the state. Only a backup moves a federation
+     *     to another engine
+     * @param etcd the location of the state; required for the engine {@code etcd}, and refused for
+     *     the others
      * @param raft this node's address for Raft traffic
      * @param peers the 1, 3 or 5 initial nodes, this one included; empty for a single node. Later
      *     membership changes are recorded in the log
@@ -74,6 +80,8 @@ public record PortolanConfig(
      *     {@code api.pki}
      */
     public record Control(
+            Engine engine,
+            Optional<Etcd> etcd,
             HostPort raft,
             List<Peer> peers,
             boolean join,
@@ -87,6 +95,48 @@ public record PortolanConfig(
             peers = List.copyOf(peers);
         }
     }
+
+    /**
+     * The implementations that can replicate the state. {@link #toString} returns the setting's
+     * value.
+     */
+    public enum Engine {
+        EMBEDDED,
+        ETCD,
+        ATOMIX;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * The etcd cluster that holds the state.
+     *
+     * @param endpoints the client URLs of the members of one etcd cluster, all https or all http;
+     *     required
+     * @param prefix the path under which all keys lie; {@code /portolan} by default. Each
+     *     federation needs its own
+     * @param tls the PEM files for https endpoints; empty to trust the system's certificate
+     *     authorities
+     */
+    public record Etcd(List<URI> endpoints, String prefix, Optional<EtcdTls> tls) {
+        public static final String DEFAULT_PREFIX = "/portolan";
+
+        public Etcd {
+            endpoints = List.copyOf(endpoints);
+        }
+    }
+
+    /**
+     * The PEM files for TLS to etcd.
+     *
+     * @param authority the CA certificates that verify etcd; required
+     * @param certificate the client certificate, if etcd requires one
+     * @param key the private key of the client certificate
+     */
+    public record EtcdTls(Path authority, Optional<Path> certificate, Optional<Path> key) {}
 
     /**
      * The PEM files for mutual TLS between control nodes.
@@ -110,10 +160,12 @@ public record PortolanConfig(
      * The Kubernetes API server's settings.
      *
      * @param listen the listen address of the Kubernetes API
-     * @param pki the directory of the certificate authority, which all control nodes share
+     * @param pki the directory with the certificate authority, {@code secrets.keyset} and {@code
+     *     admin.token}, which all control nodes share; {@code pki} in {@code node.dataDir} by
+     *     default. It may be read-only
      * @param names additional subject alternative names for the serving certificate
-     * @param tokens the accepted static bearer tokens; if empty, the node creates {@code
-     *     admin.token} in its data directory
+     * @param tokens the accepted static bearer tokens; if empty, the node accepts {@code
+     *     admin.token} in {@code api.pki}
      */
     public record Api(HostPort listen, Path pki, List<String> names, List<Token> tokens) {
         public Api {

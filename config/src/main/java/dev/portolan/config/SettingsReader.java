@@ -32,6 +32,7 @@ final class SettingsReader {
     private final Map<String, String> flags;
     private final List<ConfigProblem> problems;
     private final Set<String> knownKeys = new LinkedHashSet<>();
+    private final Map<String, List<String>> overriddenLists = new LinkedHashMap<>();
 
     SettingsReader(ConfigSources sources, List<ConfigProblem> problems) {
         this.problems = problems;
@@ -129,14 +130,34 @@ final class SettingsReader {
                         .anyMatch(name -> name.startsWith(environmentVariable(prefix)));
     }
 
+    /**
+     * Reads a list of strings. A flag or an environment variable replaces the file's list, and
+     * separates the elements by commas.
+     */
     List<String> textList(String key) {
+        if (!flags.containsKey(key) && !environment.containsKey(environmentVariable(key))) {
+            return elementKeys(key).stream().map(element -> text(element, "")).toList();
+        }
+        fileValues.keySet().stream()
+                .filter(path -> path.startsWith(key + "["))
+                .forEach(knownKeys::add);
+        List<String> elements =
+                Stream.of(text(key, "").split(","))
+                        .map(String::strip)
+                        .filter(element -> !element.isEmpty())
+                        .toList();
+        overriddenLists.put(key, elements);
+        return elements;
+    }
 
-        return elementKeys(key).stream().map(element -> text(element, "")).toList();
+    /** Returns the lists that {@link #textList} has read from flags or the environment. */
+    Map<String, List<String>> overriddenLists() {
+        return Map.copyOf(overriddenLists);
     }
 
     /**
      * Returns the keys of a list's elements, such as {@code control.peers[0]}. Only the file can
-     * define a list.
+     * define such a list.
      */
     List<String> elementKeys(String key) {
         if (find(key).filter(value -> !value.text().isEmpty()).isPresent()) {

@@ -1,7 +1,10 @@
 package dev.portolan.config;
 
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -14,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The parser of the settings file. It flattens YAML into scalars keyed by path, such as {@code
@@ -45,6 +49,27 @@ final class YamlSettings {
             problems.add(new ConfigProblem(fileName, "", "is not YAML: " + e.getMessage()));
         }
         return settings.values;
+    }
+
+    /** Returns nested YAML for values that are keyed by path; the inverse of {@link #flatten}. */
+    static String render(Map<String, Object> values) {
+        return new Dump(DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).build())
+                .dumpToString(nest(values));
+    }
+
+    private static Map<String, Object> nest(Map<String, Object> values) {
+        Map<String, Object> nested = new TreeMap<>();
+        Map<String, Map<String, Object>> sections = new TreeMap<>();
+        values.forEach((path, value) -> {
+            String[] parts = path.split("\\.", 2);
+            if (parts.length == 1) {
+                nested.put(path, value);
+            } else {
+                sections.computeIfAbsent(parts[0], _ -> new TreeMap<>()).put(parts[1], value);
+            }
+        });
+        sections.forEach((name, section) -> nested.put(name, nest(section)));
+        return nested;
     }
 
     private void walkRoot(Node node) {

@@ -14,6 +14,7 @@ import dev.portolan.daemon.command.EncryptionCommand;
 import dev.portolan.daemon.command.ExitCode;
 import dev.portolan.daemon.command.ExplainCommand;
 import dev.portolan.daemon.command.FailureReporter;
+import dev.portolan.daemon.command.InitCommand;
 import dev.portolan.daemon.command.JoinCommand;
 import dev.portolan.daemon.command.JoinTokenCommand;
 import dev.portolan.daemon.command.NodesCommand;
@@ -51,6 +52,7 @@ public final class Portolan {
     private static final List<Class<?>> COMMANDS =
             List.of(
                     DemoCommand.class,
+                    InitCommand.class,
                     DaemonCommand.class,
                     JoinCommand.class,
                     JoinTokenCommand.class,

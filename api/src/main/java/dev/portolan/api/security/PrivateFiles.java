@@ -3,6 +3,7 @@ package dev.portolan.api.security;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,6 +20,18 @@ public final class PrivateFiles {
      * @throws CertificateAuthorityException naming the file, if it cannot be written
      */
     public static void write(Path file, String text) {
+        publish(file, text, true);
+    }
+
+    /**
+     * Like {@link #write}, but keeps a file that exists, even if another process has just created
+     * it.
+     */
+    public static void writeIfAbsent(Path file, String text) {
+        publish(file, text, false);
+    }
+
+    private static void publish(Path file, String text, boolean replace) {
         Path parent = file.toAbsolutePath().getParent();
         if (parent == null) {
             throw new CertificateAuthorityException(file + ": is not the name of a file");
@@ -34,16 +47,31 @@ public final class PrivateFiles {
                                     PosixFilePermissions.fromString("rw-------")));
             Files.write(
                     temporaryFile, text.getBytes(StandardCharsets.UTF_8), StandardOpenOption.SYNC);
-            Files.move(
-                    temporaryFile,
-                    file,
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            if (replace) {
+                Files.move(
+                        temporaryFile,
+                        file,
+                        StandardCopyOption.ATOMIC_MOVE,
+                        StandardCopyOption.REPLACE_EXISTING);
+            } else {
+                linkIfAbsent(file, temporaryFile);
+            }
             try (FileChannel directory = FileChannel.open(parent)) {
                 directory.force(true);
             }
         } catch (IOException e) {
             throw new CertificateAuthorityException(file + ": cannot be written", e);
+        }
+    }
+
+    /** Uses a hard link, because a rename cannot atomically refuse to replace its target. */
+    private static void linkIfAbsent(Path file, Path temporaryFile) throws IOException {
+        try {
+            Files.createLink(file, temporaryFile);
+        } catch (FileAlreadyExistsException e) {
+            // The first writer wins.
+        } finally {
+            Files.delete(temporaryFile);
         }
     }
 

@@ -161,7 +161,7 @@ class AllInterfacesIT {
                         PlaceAndWatch.class.getName(),
                         Files.writeString(output.resolveSibling("shop.yaml"), WORKLOAD).toString(),
                         data.resolve("pki/ca.crt").toString(),
-                        data.resolve("admin.token").toString(),
+                        data.resolve("pki/admin.token").toString(),
                         address(leader) + ":8444",
                         address(others.getFirst()) + ":8444",
                         address(others.getLast()) + ":8444");

@@ -2,7 +2,10 @@ package dev.portolan.daemon.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.config.ConfigSources;
+import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.engines.OfflineBackup;
+import dev.portolan.control.engines.etcd.EtcdBackups;
 import dev.portolan.control.store.backup.Backup;
 import dev.portolan.control.store.backup.BackupFile;
 import dev.portolan.control.store.backup.BackupMetadata;
@@ -10,6 +13,8 @@ import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.UserKubeconfig;
 import dev.portolan.daemon.node.ControlNodeLayout;
+import dev.portolan.daemon.node.ControlWiring;
+import dev.portolan.daemon.node.DataDirectory;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +28,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -66,25 +73,63 @@ public final class BackupCommand {
                 names = "--data-dir",
                 paramLabel = "DIR",
                 description =
-                        "The data directory of a stopped node. Use this if the cluster has lost its"
-                                + " quorum.")
+                        "The data directory of a stopped node on the embedded engine. Use this if"
+                                + " the cluster has lost its quorum.")
         private Optional<Path> dataDir = Optional.empty();
+
+        @Option(
+                names = "--from-etcd",
+                paramLabel = "SETTINGS",
+                description =
+                        "The settings file of a node on the etcd engine. Reads the state from that"
+                                + " etcd; no node has to run.")
+        private Optional<Path> etcdSettings = Optional.empty();
 
         @Override
         public Integer call() throws IOException {
+            if (dataDir.isPresent() && etcdSettings.isPresent()) {
+                throw new ClientException("use either --data-dir or --from-etcd");
+            }
             BackupMetadata label =
                     BackupFile.write(
                             file,
                             dataDir.isPresent()
                                     ? readStoppedNode(dataDir.get())::write
-                                    : this::download);
+                                    : etcdSettings.isPresent()
+                                            ? readEtcd(etcdSettings.get())::write
+                                            : this::download);
             long bytes = Files.size(file);
             backup.print(
                     BackupReport.text(file, bytes, label), BackupReport.json(file, bytes, label));
             return 0;
         }
 
-        private Backup readStoppedNode(Path directory) {
+        private static Backup readEtcd(Path settings) throws IOException {
+            PortolanConfig config =
+                    SettingsOptions.validate(
+                            new ConfigSources(
+                                    settings.toString(),
+                                    Files.readString(settings),
+                                    System.getenv(),
+                                    Map.of()));
+            if (config.control().etcd().isEmpty()) {
+                throw new ClientException(
+                        "--from-etcd needs settings with control.engine: etcd, but "
+                                + settings
+                                + " selects "
+                                + config.control().engine());
+            }
+            return EtcdBackups.read(ControlWiring.etcd(config), InstantSource.system());
+        }
+
+        private Backup readStoppedNode(Path directory) throws IOException {
+            if (DataDirectory.holdsOtherEngine(directory, PortolanConfig.Engine.EMBEDDED)) {
+                throw new ClientException(
+                        "--data-dir reads only the files of the embedded engine, and "
+                                + directory
+                                + " belongs to another: back up a running node, or use"
+                                + " --from-etcd");
+            }
             OfflineBackup.Recovered recovered =
                     OfflineBackup.read(ControlNodeLayout.raftDirectory(directory));
             recovered.damage().ifPresent(spec.commandLine().getErr()::println);

@@ -1,11 +1,12 @@
 package dev.portolan.daemon.command;
 
-import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.LogFormat;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.AccessTokens;
+import dev.portolan.daemon.node.AdminKubeconfig;
 import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.daemon.node.DataDirectory;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.node.ReloadLoop;
 import dev.portolan.daemon.telemetry.JsonLogs;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.security.Security;
 import java.time.Duration;
@@ -54,6 +56,7 @@ public final class DaemonCommand implements Callable<Integer> {
         if (config.telemetry().logFormat() == LogFormat.JSON) {
             JsonLogs.enable("portolan", config.node().name());
         }
+        DataDirectory.check(config); // before the first file is written
         ComponentLifecycle lifecycle = new ComponentLifecycle();
         CountDownLatch shutdown = lifecycle.closeOnShutdown();
         Vertx vertx = lifecycle.addVertx();
@@ -72,7 +75,7 @@ public final class DaemonCommand implements Callable<Integer> {
                                         random)));
         lifecycle.add("requests", () -> node.api().drain(DRAIN_TIMEOUT));
         lifecycle.add("leadership", node.control()::transferLeadership);
-        access.adminToken().ifPresent(token -> writeKubeconfig(config, node, token));
+        writeKubeconfig(config, node, access);
         lifecycle.add(
                 "tokens",
                 new ReloadLoop(
@@ -80,8 +83,7 @@ public final class DaemonCommand implements Callable<Integer> {
                         () -> {
                             AccessTokens current = AccessTokens.read(config, random);
                             access.tokens().replaceWith(current.tokens());
-                            current.adminToken()
-                                    .ifPresent(token -> writeKubeconfig(config, node, token));
+                            writeKubeconfig(config, node, current);
                         }));
         node.awaitLeaderLoops();
         shutdown.await();
@@ -101,16 +103,13 @@ public final class DaemonCommand implements Callable<Integer> {
      * Writes {@code admin.kubeconfig} at startup and when the token changes. Other reloads leave
      * the user's edits in place.
      */
-    private void writeKubeconfig(PortolanConfig config, PortolanNode node, String token) {
+    private void writeKubeconfig(PortolanConfig config, PortolanNode node, AccessTokens access)
+            throws IOException {
+        String token = access.adminToken().orElse(writtenToken);
         if (token.equals(writtenToken)) {
             return;
         }
-        new Kubeconfig(
-                        "portolan",
-                        node.api().url().replace("//0.0.0.0:", "//127.0.0.1:"),
-                        node.authority().certificatePem(),
-                        new Kubeconfig.Token(token))
-                .write(config.node().dataDir().resolve("admin.kubeconfig"));
+        AdminKubeconfig.write(config, node.api().url(), node.authority(), token);
         writtenToken = token;
     }
 }

@@ -1,5 +1,6 @@
 package dev.portolan.daemon.command;
 
+import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.demo.DemoOptions;
 import dev.portolan.daemon.demo.DemoRunner;
 
@@ -28,6 +29,14 @@ public final class DemoCommand implements Callable<Integer> {
     private int nodes = 1;
 
     @Option(
+            names = "--engine",
+            paramLabel = "NAME",
+            description =
+                    "The engine that replicates the state: embedded, etcd or atomix (default:"
+                            + " ${DEFAULT-VALUE}). For etcd, the demo starts three etcd processes.")
+    private PortolanConfig.Engine engine = PortolanConfig.Engine.EMBEDDED;
+
+    @Option(
             names = "--story",
             description =
                     "Runs a scripted outage, checks each step, and exits. Exits with 1 if a check"
@@ -42,7 +51,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        DemoOptions options = new DemoOptions(nodes, story, manifests);
+        DemoOptions options = new DemoOptions(nodes, engine, story, manifests);
         return DemoRunner.run(options, spec.commandLine().getOut(), InstantSource.system()) ? 0 : 1;
     }
 }

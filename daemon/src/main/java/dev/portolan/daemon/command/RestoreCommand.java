@@ -1,12 +1,17 @@
 package dev.portolan.daemon.command;
 
 import dev.portolan.config.PortolanConfig;
+import dev.portolan.config.PortolanConfig.Engine;
 import dev.portolan.control.engines.BackupRestorer;
+import dev.portolan.control.engines.etcd.EtcdBackups;
 import dev.portolan.control.store.backup.Backup;
 import dev.portolan.control.store.backup.BackupFile;
 import dev.portolan.control.store.encryption.SecretCipher;
 import dev.portolan.control.store.state.FederationState;
+import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.node.ControlNodeLayout;
+import dev.portolan.daemon.node.ControlWiring;
+import dev.portolan.daemon.node.DataDirectory;
 import dev.portolan.daemon.node.EncryptionKeyFile;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
@@ -35,8 +40,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "restore",
         description =
-                "Restores a backup into the data directory of a new control cluster's first node."
-                        + " Run it before you start that node.")
+                "Restores a backup as a new control cluster, on the engine that the settings"
+                        + " select. Run it before you start the first node.")
 final class RestoreCommand implements Callable<Integer> {
     @ParentCommand private BackupCommand backup;
     @Mixin private SettingsOptions settings;
@@ -56,17 +61,14 @@ final class RestoreCommand implements Callable<Integer> {
                 settings.read(
                         dataDir.map(path -> Map.of("node.dataDir", path.toString()))
                                 .orElseGet(Map::of));
-        ControlNodeLayout layout = ControlNodeLayout.of(config);
         Backup contents = readBackup();
         new SecretCipher(Optional.of(EncryptionKeyFile.path(config)))
                 .requireReadable(contents.state().list(ResourceType.SECRETS, Namespace.NONE));
         Duration age = Duration.between(contents.metadata().takenAt(), Instant.now());
-        FederationState state =
-                BackupRestorer.restore(
-                        contents, age, layout.directory(), layout.ownAddress(), new SecureRandom());
+        FederationState state = restore(contents, age, config);
         backup.print(
-                RestoreReport.text(contents.metadata(), state, layout),
-                RestoreReport.json(contents.metadata(), state, layout));
+                RestoreReport.text(contents.metadata(), state, config),
+                RestoreReport.json(contents.metadata(), state, config));
         return 0;
     }
 
@@ -87,5 +89,39 @@ final class RestoreCommand implements Callable<Integer> {
         } finally {
             Files.delete(copy);
         }
+    }
+
+    private static FederationState restore(Backup backup, Duration age, PortolanConfig config)
+            throws IOException {
+        ControlNodeLayout layout = ControlNodeLayout.of(config);
+        FederationState state =
+                switch (config.control().engine()) {
+                    case EMBEDDED ->
+                            BackupRestorer.restore(
+                                    backup,
+                                    age,
+                                    layout.directory(),
+                                    layout.ownAddress(),
+                                    new SecureRandom());
+                    case ATOMIX -> BackupRestorer.restoreToAtomix(backup, layout.directory());
+                    case ETCD -> restoreToEtcd(backup, age, config);
+                };
+        if (config.control().etcd().isEmpty()) {
+            DataDirectory.record(config);
+        }
+        return state;
+    }
+
+    /** Checks that a node could start with these settings, and then writes to etcd only. */
+    private static FederationState restoreToEtcd(Backup backup, Duration age, PortolanConfig config)
+            throws IOException {
+        if (DataDirectory.holdsOtherEngine(config.node().dataDir(), Engine.ETCD)) {
+            throw new ClientException(
+                    ControlNodeLayout.of(config).directory()
+                            + " is not empty: it holds the state of another engine. Stop the node,"
+                            + " and move this directory away");
+        }
+        DataDirectory.check(config);
+        return EtcdBackups.restore(backup, age, ControlWiring.etcd(config));
     }
 }

@@ -40,8 +40,12 @@ final class SettingsOptions {
         String sourceName = file.map(Path::toString).orElse("defaults");
         Map<String, String> allOverrides = new HashMap<>(overrides);
         allOverrides.putAll(extraOverrides);
-        return switch (ConfigReader.read(
-                new ConfigSources(sourceName, yaml, System.getenv(), allOverrides))) {
+        return validate(new ConfigSources(sourceName, yaml, System.getenv(), allOverrides));
+    }
+
+    /** Returns the settings, or throws a {@link ClientException} that lists every error. */
+    static PortolanConfig validate(ConfigSources sources) {
+        return switch (ConfigReader.read(sources)) {
             case ConfigResult.Valid valid -> valid.config();
             case ConfigResult.Invalid invalid ->
                     throw new ClientException("invalid settings:\n" + invalid.describe());

@@ -110,6 +110,7 @@ public final class DemoFederation implements AutoCloseable {
         this.random = random;
         this.lifecycle = lifecycle;
         this.files = lifecycle.add("files", files);
+        DemoEngine engine = DemoEngine.start(options.engine(), files, narrator, lifecycle);
         this.vertx = lifecycle.addVertx();
         narrator.printStep("starting " + plan.members().size() + " member clusters");
         this.fleet =
@@ -127,10 +128,14 @@ public final class DemoFederation implements AutoCloseable {
                 "starting "
                         + (options.nodes() == 1
                                 ? "a control node"
-                                : options.nodes() + " control nodes"));
+                                : options.nodes() + " control nodes")
+                        + " on the "
+                        + options.engine()
+                        + " engine");
         String token = HexFormat.of().formatHex(randomSecret());
         this.nodes =
                 new DemoNodes(
+                                engine,
                                 files,
                                 vertx,
                                 token,

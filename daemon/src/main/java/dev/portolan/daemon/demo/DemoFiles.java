@@ -39,6 +39,10 @@ record DemoFiles(Path root) implements AutoCloseable {
         return root.resolve("Corefile-" + (index + 1));
     }
 
+    Path etcd() {
+        return root.resolve("etcd");
+    }
+
     Path pki() {
         return root.resolve("pki");
     }

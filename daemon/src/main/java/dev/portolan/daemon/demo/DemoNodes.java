@@ -1,13 +1,12 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.api.security.BearerTokens;
-import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.UserIdentity;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.SecurityConfig;
 import dev.portolan.control.engines.LocalPorts;
 import dev.portolan.daemon.node.ComponentLifecycle;
-import dev.portolan.daemon.node.EncryptionKeyFile;
+import dev.portolan.daemon.node.PkiDirectory;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.net.HostPort;
@@ -44,6 +43,7 @@ final class DemoNodes {
     /** A short DNS ramp-up, so that the user can watch a recovered member regain its traffic. */
     private static final Duration SLOW_START = Duration.ofSeconds(10);
 
+    private final DemoEngine engine;
     private final DemoFiles files;
     private final Vertx vertx;
     private final String token;
@@ -62,6 +62,7 @@ final class DemoNodes {
      *     ephemeral ports
      */
     DemoNodes(
+            DemoEngine engine,
             DemoFiles files,
             Vertx vertx,
             String token,
@@ -70,6 +71,7 @@ final class DemoNodes {
             boolean wellKnownPorts,
             InstantSource clock,
             RandomGenerator random) {
+        this.engine = engine;
         this.files = files;
         this.vertx = vertx;
         this.token = token;
@@ -90,8 +92,7 @@ final class DemoNodes {
         List<PortolanConfig.Peer> peers = allocatePeers(count);
         // Create the encryption key and the certificate authority first; nodes that start
         // concurrently would each generate their own.
-        EncryptionKeyFile.createForNewCluster(config(0, peers, telemetry));
-        var _ = CertificateAuthority.loadOrCreate(files.pki(), "portolan", clock);
+        var _ = PkiDirectory.loadOrCreate(config(0, peers, telemetry), clock);
         List<Future<PortolanNode>> starting = new ArrayList<>();
         List<PortolanNode> nodes = new ArrayList<>();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -165,8 +166,10 @@ final class DemoNodes {
         return new PortolanConfig(
                 new PortolanConfig.Node(peers.get(index).name(), files.node(index)),
                 new PortolanConfig.Control(
+                        engine.engine(),
+                        engine.etcd(),
                         peers.get(index).address(),
-                        peers,
+                        engine.etcd().isPresent() ? List.of() : peers,
                         false,
                         Duration.ofSeconds(1),
                         Duration.ofMillis(200),

@@ -16,12 +16,15 @@ import java.util.random.RandomGenerator;
 
 /**
  * The static bearer tokens that a control node accepts. They come from {@code api.tokens}. If that
- * setting is empty, the node uses one administrator token, which it creates as {@code admin.token}
- * in the data directory.
+ * setting is empty, the node uses one administrator token, {@code admin.token} in {@code api.pki}.
+ * A file of that name in the data directory, where earlier versions created it, takes precedence.
  *
- * @param adminToken the administrator token; empty if {@code api.tokens} is set
+ * @param adminToken the administrator token; empty if {@code api.tokens} is set, or if {@code
+ *     api.pki} is read-only and has none
  */
 public record AccessTokens(BearerTokens tokens, Optional<String> adminToken) {
+    public static final String ADMIN_TOKEN = "admin.token";
+
     private static final int TOKEN_BYTES = 32;
 
     /**
@@ -40,23 +43,30 @@ public record AccessTokens(BearerTokens tokens, Optional<String> adminToken) {
         if (!identities.isEmpty()) {
             return new AccessTokens(new BearerTokens(identities), Optional.empty());
         }
-        String adminToken =
-                readOrCreateAdminToken(config.node().dataDir().resolve("admin.token"), random);
+        Path file = adminTokenFile(config);
+        Path pki = config.api().pki();
+        if (!Files.exists(file) && Files.exists(pki) && !Files.isWritable(pki)) {
+            return new AccessTokens(new BearerTokens(Map.of()), Optional.empty());
+        }
+        String adminToken = readOrCreateAdminToken(file, random);
         return new AccessTokens(
                 new BearerTokens(Map.of(adminToken, UserIdentity.administrator("admin"))),
                 Optional.of(adminToken));
     }
 
+    private static Path adminTokenFile(PortolanConfig config) {
+        Path nodeLocal = config.node().dataDir().resolve(ADMIN_TOKEN);
+        return Files.exists(nodeLocal) ? nodeLocal : config.api().pki().resolve(ADMIN_TOKEN);
+    }
+
     private static String readOrCreateAdminToken(Path file, RandomGenerator random)
             throws IOException {
-        if (Files.exists(file)) {
-            return Files.readString(file).strip();
+        if (!Files.exists(file)) {
+            byte[] bytes = new byte[TOKEN_BYTES];
+            random.nextBytes(bytes);
+            PrivateFiles.writeIfAbsent(file, HexFormat.of().formatHex(bytes) + "\n");
         }
-        byte[] bytes = new byte[TOKEN_BYTES];
-        random.nextBytes(bytes);
-        String token = HexFormat.of().formatHex(bytes);
-        PrivateFiles.write(file, token + "\n");
-        return token;
+        return Files.readString(file).strip();
     }
 
     @Override

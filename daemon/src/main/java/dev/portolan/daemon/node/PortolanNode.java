@@ -143,15 +143,15 @@ public final class PortolanNode implements AutoCloseable {
             PortolanConfig config, Environment environment, ComponentLifecycle lifecycle)
             throws IOException {
         InstantSource clock = environment.clock();
-        EncryptionKeyFile.createForNewCluster(config);
-        CertificateAuthority authority =
-                CertificateAuthority.loadOrCreate(config.api().pki(), "portolan", clock);
+        DataDirectory.check(config);
+        CertificateAuthority authority = PkiDirectory.loadOrCreate(config, clock);
         ControlNode control =
                 lifecycle.add(
                         "control",
                         ControlNode.start(ControlWiring.options(config, authority, clock)));
         boolean hasStoredState = control.awaitLocalRecovery(READY_TIMEOUT);
         control.requireSecretKeys();
+        DataDirectory.record(config);
         ResourceStore store = control.store();
         NodeTelemetry telemetry =
                 lifecycle.add("telemetry", new NodeTelemetry(config, control, clock));

@@ -28,6 +28,7 @@ class OperatingPageTest {
     @CsvSource({
         "operating.md, nodes add b=10.0.0.2:7443",
         "security.md, encryption status",
+        "engines.md, init --data-dir /var/lib/portolan",
         "backup.md, backup verify /backup/monday.portolan",
         "placement.md, what-if lose aws-frankfurt"
     })
@@ -49,7 +50,10 @@ class OperatingPageTest {
     @Test
     void allDocumentedSettingsAreValid() throws IOException {
         List<String> settings =
-                SETTINGS.matcher(readPage("operating.md") + readPage("security.md"))
+                SETTINGS.matcher(
+                                readPage("operating.md")
+                                        + readPage("security.md")
+                                        + readPage("engines.md"))
                         .results()
                         .map(match -> match.group(1).stripIndent())
                         .toList();

@@ -3,6 +3,7 @@ package dev.portolan.daemon.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.portolan.config.PortolanConfig.Engine;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.daemon.telemetry.MonitoringFiles;
 import dev.portolan.model.fixture.PrometheusScraper;
@@ -63,7 +64,7 @@ class OutageAlertsIT {
         InstantSource clock = InstantSource.system();
         try (DemoFederation demo =
                 DemoFederation.start(
-                        new DemoOptions(3, true, Path.of("..", "deploy", "demo")),
+                        new DemoOptions(3, Engine.EMBEDDED, true, Path.of("..", "deploy", "demo")),
                         SimulatedFleetSpec.demo().onFreePorts(NETWORK_OCTET),
                         DemoFiles.create(),
                         new DemoNarrator(new PrintWriter(output), clock),

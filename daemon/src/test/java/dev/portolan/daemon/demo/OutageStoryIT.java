@@ -1,12 +1,18 @@
 package dev.portolan.daemon.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.portolan.config.PortolanConfig.Engine;
+import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.simulator.SimulatedFleetSpec;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,10 +32,33 @@ class OutageStoryIT {
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
     void passesEveryCheckAndDeletesItsFiles() throws Exception {
+        runStory(1, Engine.EMBEDDED);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    @Timeout(value = 6, unit = TimeUnit.MINUTES)
+    void passesOnThreeNodesOfEachEngine(Engine engine) throws Exception {
+        if (engine == Engine.ETCD) {
+            ExternalPrograms.require("etcd");
+        }
+        runStory(3, engine);
+        assertThat(ProcessHandle.current().children())
+                .noneMatch(child -> child.info().command().orElse("").endsWith("/etcd"));
+    }
+
+    @Test
+    void saysHowToInstallEtcd(@TempDir Path empty) {
+        assertThatThrownBy(() -> DemoEngine.findEtcd(empty.toString()))
+                .hasMessageContaining("apt install etcd-server");
+    }
+
+    private static void runStory(int nodes, Engine engine) throws Exception {
         StringWriter output = new StringWriter();
         DemoNarrator narrator = new DemoNarrator(new PrintWriter(output), InstantSource.system());
         DemoFiles files = DemoFiles.create();
-        DemoOptions options = new DemoOptions(1, true, Path.of("..", "deploy", "demo"));
+        DemoOptions options = new DemoOptions(nodes, engine, true, Path.of("..", "deploy", "demo"));
         SimulatedFleetSpec plan = SimulatedFleetSpec.demo().onFreePorts(NETWORK_OCTET);
 
         boolean passed;

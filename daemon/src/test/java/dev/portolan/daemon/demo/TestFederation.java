@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.PortolanConfig;
+import dev.portolan.config.PortolanConfig.Engine;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.client.UserKubeconfig;
@@ -99,6 +100,7 @@ public final class TestFederation implements AutoCloseable {
             ClusterName nearestMember = plan.members().getFirst().name();
             nodes =
                     new DemoNodes(
+                                    new DemoEngine(Engine.EMBEDDED, Optional.empty()),
                                     files,
                                     vertx,
                                     TOKEN,
@@ -131,7 +133,7 @@ public final class TestFederation implements AutoCloseable {
 
     private void joinMembers() {
         for (SimulatedCluster member : fleet.members()) {
-            apply(Namespace.NONE, List.of(MemberSecrets.of(member), memberManifest(member)));
+            apply(Namespace.NONE, registration(member));
         }
         int peerCount = fleet.members().size() - 1;
         await().atMost(JOIN_TIMEOUT)
@@ -142,6 +144,11 @@ public final class TestFederation implements AutoCloseable {
                                                 joined.status().latency().size() == peerCount)
                                         .count()
                                 == peerCount + 1);
+    }
+
+    /** Returns the objects that register a member: its credentials and its MemberCluster. */
+    public static List<Document> registration(SimulatedCluster member) {
+        return List.of(MemberSecrets.of(member), memberManifest(member));
     }
 
     /**

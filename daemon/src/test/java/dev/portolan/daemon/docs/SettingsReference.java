@@ -61,9 +61,9 @@ final class SettingsReference {
                                 # Settings
                                 A control node reads its settings from three sources. Each overrides the ones before it:
 
-                                1. The YAML file of `--config`; see the [sample](../../deploy/config/portolan.yaml). Only the file can set a list.
+                                1. The YAML file of `--config`; see the [sample](../../deploy/config/portolan.yaml).  Only the file can set a list of objects.
                                 2. Environment variables, such as `PORTOLAN_NODE_DATA_DIR` for `node.dataDir`.
-                                3. Flags, such as `--set node.dataDir=/data`.
+                                3. Flags, such as `--set node.dataDir=/data`. Here and in the environment, commas separate the elements of a list.
 
                                 `portolan config check FILE` reports every error, including unknown keys. A duration is a whole number with `ms`, `s`, `m` or `h`.
                                 """);
@@ -112,6 +112,7 @@ final class SettingsReference {
             case "HostPort" -> "host:port";
             case "URI" -> "URL";
             case "LogFormat" -> "string";
+            case "Engine" -> "`embedded`, `etcd` or `atomix`";
             default -> type.getSimpleName().toLowerCase(Locale.ROOT);
         };
     }

@@ -6,9 +6,11 @@ import dev.portolan.api.security.UserIdentity;
 import dev.portolan.config.ConfigReader;
 import dev.portolan.config.ConfigResult;
 import dev.portolan.config.ConfigSources;
+import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.daemon.node.AccessTokens;
 import dev.portolan.daemon.node.ComponentLifecycle;
 import dev.portolan.daemon.node.PortolanNode;
 import dev.portolan.model.fixture.LoopbackPorts;
@@ -64,13 +66,36 @@ record ConfiguredNode(PortolanNode node, Path directory) {
     static ConfiguredNode start(
             Path settings, Vertx vertx, InstantSource clock, ComponentLifecycle lifecycle)
             throws IOException {
+        return start(settings, ADMIN_TOKEN, vertx, clock, lifecycle);
+    }
+
+    /** Starts a node that finds its administrator token as {@code portolan daemon} does. */
+    static ConfiguredNode startWithOwnToken(
+            Path settings, Vertx vertx, ComponentLifecycle lifecycle) throws IOException {
+        String token =
+                AccessTokens.read(read(settings), new SecureRandom()).adminToken().orElseThrow();
+        return start(settings, token, vertx, InstantSource.system(), lifecycle);
+    }
+
+    private static PortolanConfig read(Path settings) throws IOException {
         ConfigResult parsed =
                 ConfigReader.read(
                         ConfigSources.ofFile("portolan.yaml", Files.readString(settings)));
         if (!(parsed instanceof ConfigResult.Valid(var config))) {
             throw new AssertionError(parsed);
         }
-        var tokens = new BearerTokens(Map.of(ADMIN_TOKEN, UserIdentity.administrator("admin")));
+        return config;
+    }
+
+    private static ConfiguredNode start(
+            Path settings,
+            String token,
+            Vertx vertx,
+            InstantSource clock,
+            ComponentLifecycle lifecycle)
+            throws IOException {
+        PortolanConfig config = read(settings);
+        var tokens = new BearerTokens(Map.of(token, UserIdentity.administrator("admin")));
         var node =
                 lifecycle.add(
                         "node",
@@ -87,7 +112,7 @@ record ConfiguredNode(PortolanNode node, Path directory) {
                         "test",
                         node.api().url(),
                         node.authority().certificatePem(),
-                        new Kubeconfig.Token(ADMIN_TOKEN))
+                        new Kubeconfig.Token(token))
                 .write(started.kubeconfig());
         return started;
     }

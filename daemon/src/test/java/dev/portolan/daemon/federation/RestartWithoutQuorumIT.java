@@ -214,7 +214,7 @@ class RestartWithoutQuorumIT {
                                 node.api().url(),
                                 node.authority().certificatePem(),
                                 new Kubeconfig.Token(
-                                        Files.readString(directory.resolve("n0/admin.token"))
+                                        Files.readString(directory.resolve("pki/admin.token"))
                                                 .strip()))
                         .toYaml());
     }

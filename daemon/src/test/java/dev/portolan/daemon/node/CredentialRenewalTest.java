@@ -47,7 +47,7 @@ class CredentialRenewalTest {
                                 ConfigSources.ofFile(
                                         "test.yaml", "node: {dataDir: '" + directory + "'}"));
         AccessTokens serving = AccessTokens.read(settings.config(), new SecureRandom());
-        Files.delete(directory.resolve("admin.token"));
+        Files.delete(directory.resolve("pki/admin.token"));
 
         serving.tokens()
                 .replaceWith(AccessTokens.read(settings.config(), new SecureRandom()).tokens());
@@ -55,7 +55,9 @@ class CredentialRenewalTest {
         assertThat(serving.tokens().find(serving.adminToken().orElseThrow())).isEmpty();
         assertThat(
                         serving.tokens()
-                                .find(Files.readString(directory.resolve("admin.token")).strip()))
+                                .find(
+                                        Files.readString(directory.resolve("pki/admin.token"))
+                                                .strip()))
                 .isPresent();
     }
 }

@@ -1,0 +1,144 @@
+package dev.portolan.daemon.federation;
+
+import static dev.portolan.config.PortolanConfig.Engine.ATOMIX;
+import static dev.portolan.config.PortolanConfig.Engine.EMBEDDED;
+import static dev.portolan.config.PortolanConfig.Engine.ETCD;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.portolan.config.PortolanConfig.Engine;
+import dev.portolan.control.engines.LocalEtcdCluster;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.client.UserKubeconfig;
+import dev.portolan.daemon.federation.ConfiguredNode.CommandResult;
+import dev.portolan.daemon.node.ComponentLifecycle;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.fixture.LoopbackPorts;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Revision;
+
+import io.vertx.core.Vertx;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Follows "Move to another engine" of docs/guides/backup.md, from each engine to each other one.
+ */
+@Timeout(300)
+class EngineMigrationIT {
+    private static final List<Engine> ROUTE =
+            List.of(EMBEDDED, ETCD, ATOMIX, EMBEDDED, ATOMIX, ETCD, EMBEDDED);
+
+    @TempDir private Path directory;
+    private final ComponentLifecycle lifecycle = new ComponentLifecycle();
+    private final Vertx vertx = lifecycle.addVertx();
+    private final List<Document> secrets = new ArrayList<>();
+    private LocalEtcdCluster etcd;
+    private Revision lastRevision = Revision.ZERO;
+    private Term lastTerm = new Term(0);
+
+    @AfterEach
+    void close() {
+        lifecycle.close();
+    }
+
+    @Test
+    void keepsSecretsAndRaisesTheCountersOnEveryMove() throws Exception {
+        etcd =
+                lifecycle.add(
+                        "etcd",
+                        LocalEtcdCluster.start(
+                                ExternalPrograms.require("etcd"), 1, directory.resolve("etcd")));
+        Path data = directory.resolve("node");
+        Path backup = runNodeAndBackUp(writeSettings(data, 0), 0);
+
+        for (int step = 1; step < ROUTE.size(); step++) {
+            Path settings = writeSettings(data, step);
+            Object[] restore = {"backup", "restore", backup, "--config", settings};
+            assertThat(ConfiguredNode.run(restore).output())
+                    .as("a restore over the old state")
+                    .contains(data.resolve("raft") + " is not empty");
+            Files.move(data.resolve("raft"), directory.resolve("raft-" + step));
+            CommandResult restored = ConfiguredNode.run(restore);
+            assertThat(restored.exitCode()).as(restored.output()).isZero();
+            assertThat(ConfiguredNode.run(restore).exitCode()).as("a second restore").isNotZero();
+            backup = runNodeAndBackUp(settings, step);
+        }
+    }
+
+    private Path writeSettings(Path data, int step) throws IOException {
+        Engine engine = ROUTE.get(step);
+        String location =
+                engine == ETCD
+                        ? "etcd: {endpoints: ['%s'], prefix: /step-%d}"
+                                .formatted(etcd.endpoints().getFirst(), step)
+                        : "raft: '127.0.0.1:%d'".formatted(LoopbackPorts.allocate());
+        return ConfiguredNode.writeSettings(
+                data, "control: {engine: %s, %s}".formatted(engine, location));
+    }
+
+    private Path runNodeAndBackUp(Path settings, int step) throws IOException {
+        ConfiguredNode node = ConfiguredNode.startWithOwnToken(settings, vertx, lifecycle);
+        var control = node.node().control();
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> control.leadership().leaderTerm().isPresent());
+        assertThat(control.state().revision()).isGreaterThan(lastRevision);
+        assertThat(control.leadership().leaderTerm().orElseThrow()).isGreaterThan(lastTerm);
+        addSecret(node, step);
+        Path backup = directory.resolve("backup-" + step);
+
+        lastRevision = control.state().revision();
+        lastTerm = control.leadership().leaderTerm().orElseThrow();
+        CommandResult created;
+        if (step == ROUTE.lastIndexOf(ETCD)) {
+            node.node().close();
+            created = ConfiguredNode.run("backup", "create", backup, "--from-etcd", settings);
+        } else {
+            created = node.runAsAdmin("backup", "create", backup);
+            node.node().close();
+        }
+        assertThat(created.exitCode()).as(created.output()).isZero();
+        return backup;
+    }
+
+    /**
+     * Checks that the Secrets of all earlier steps are readable and have their identity, and adds
+     * one.
+     */
+    private void addSecret(ConfiguredNode node, int step) {
+        String path = "/api/v1/namespaces/default/secrets";
+        try (var client =
+                new ControlClient(UserKubeconfig.find(node.kubeconfig().toString(), Map.of()))) {
+            assertThat(client.list(path))
+                    .as("on " + ROUTE.get(step))
+                    .map(EngineMigrationIT::describe)
+                    .isEqualTo(secrets.stream().map(EngineMigrationIT::describe).toList());
+            new KubectlApply(client)
+                    .apply(
+                            KubectlApply.read(
+                                            "the test",
+                                            "{apiVersion: v1, kind: Secret, metadata: {name: s%d}, stringData: {v: '%1$d'}}"
+                                                    .formatted(step))
+                                    .getFirst());
+            secrets.add(client.find(path + "/s" + step).orElseThrow());
+        }
+    }
+
+    private static String describe(Document secret) {
+        return secret.uid() + " " + secret.text("data", "v");
+    }
+}
