@@ -6,12 +6,15 @@ import com.google.common.io.RecursiveDeleteOption;
 import dev.portolan.chaos.control.process.ControlProcess;
 import dev.portolan.chaos.disk.FaultyDisk;
 import dev.portolan.chaos.disk.PreloadLibrary;
+import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.control.engines.LogEngine;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +26,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +53,7 @@ final class ChaosCluster implements AutoCloseable {
     private final Map<Integer, FaultyDisk> disks = new HashMap<>();
     private final Set<Integer> joining = new HashSet<>();
     private final ChaosNetwork network;
+    private final Optional<LocalEtcdCluster> etcd;
 
     /** The current membership. The list is immutable, because client threads read it. */
     private volatile List<Integer> nodes = INITIAL_NODES;
@@ -58,16 +63,19 @@ final class ChaosCluster implements AutoCloseable {
      *
      * @param network closed together with the cluster
      * @param library the fault injection library, or empty for ordinary disks
+     * @param etcd the running etcd of {@link LogEngine#ETCD}; closed together with the cluster
      */
     ChaosCluster(
             Path rootDirectory,
             LogEngine engine,
             ChaosNetwork network,
-            Optional<PreloadLibrary> library)
+            Optional<PreloadLibrary> library,
+            Optional<LocalEtcdCluster> etcd)
             throws IOException {
         this.rootDirectory = rootDirectory;
         this.engine = engine;
         this.network = network;
+        this.etcd = etcd;
         var _ = ControlProcess.certificateAuthority(rootDirectory.resolve("pki"));
         for (int node : ALL_NODES) {
             Map<String, String> environment = Map.of();
@@ -139,6 +147,21 @@ final class ChaosCluster implements AutoCloseable {
 
     ChaosNetwork network() {
         return network;
+    }
+
+    LocalEtcdCluster etcd() {
+        return etcd.orElseThrow();
+    }
+
+    /**
+     * Returns the network numbers of all that a node talks to: its peers, or else the etcd members.
+     */
+    List<Integer> partnersOf(int node) {
+        return etcd.map(members ->
+                        IntStream.range(0, members.size())
+                                .mapToObj(member -> ChaosNetwork.FIRST_ETCD_MEMBER + member))
+                .orElseGet(() -> nodes.stream().filter(other -> other != node))
+                .toList();
     }
 
     void start(int node) throws IOException {
@@ -263,6 +286,7 @@ final class ChaosCluster implements AutoCloseable {
             process.close();
         }
         network.close();
+        etcd.ifPresent(LocalEtcdCluster::close);
     }
 
     private List<String> arguments(int node) {
@@ -281,7 +305,21 @@ final class ChaosCluster implements AutoCloseable {
                                 supportsRoutes
                                         ? network.raftAddress(peer)
                                         : dialAddress(node, peer)),
-                supportsRoutes ? formatPeers(ALL_NODES, peer -> dialAddress(node, peer)) : "");
+                switch (engine) {
+                    case EMBEDDED -> formatPeers(ALL_NODES, peer -> dialAddress(node, peer));
+                    case ETCD ->
+                            formatPeers(
+                                    etcdMembersInDialOrder(node),
+                                    member -> dialAddress(node, member));
+                    case ATOMIX -> "";
+                });
+    }
+
+    /** Gives each node another first member, so that every member has a client. */
+    private List<Integer> etcdMembersInDialOrder(int node) {
+        List<Integer> members = new ArrayList<>(partnersOf(node));
+        Collections.rotate(members, node);
+        return members;
     }
 
     private ChaosNetwork.Address dialAddress(int from, int to) {

@@ -8,6 +8,9 @@ import java.util.List;
  * Partitions are silent: the sender gets no error, and connections hang.
  */
 interface ChaosNetwork extends AutoCloseable {
+    /** The number of the first etcd member, which nodes dial and block as they do peers. */
+    int FIRST_ETCD_MEMBER = 101;
+
     /** A host and TCP port. */
     record Address(String host, int port) {}
 

@@ -150,10 +150,14 @@ final class ChaosNodeProcess implements AutoCloseable {
     }
 
     private void signal(String name) throws IOException, InterruptedException {
-        if (process == null || !process.isAlive()) {
-            return;
+        if (process != null && process.isAlive()) {
+            signal(name, process.pid());
         }
-        Process kill = new ProcessBuilder("kill", name, Long.toString(process.pid())).start();
+    }
+
+    /** Sends a signal such as {@code -STOP} to any process. */
+    static void signal(String name, long pid) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder("kill", name, Long.toString(pid)).start();
         if (!kill.waitFor(KILL_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             throw new IOException("kill " + name + " timed out");
         }

@@ -1,6 +1,7 @@
 package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.disk.PreloadLibrary;
+import dev.portolan.control.engines.LocalEtcdCluster;
 import dev.portolan.control.engines.LogEngine;
 
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 public final class ChaosRound {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(1);
+    private static final int ETCD_MEMBERS = 3;
     private static final int WRITES_BEFORE_FAULT = 100;
     private static final int WRITES_AFTER_RECOVERY = 50;
 
@@ -53,7 +55,9 @@ public final class ChaosRound {
         this.library = library;
     }
 
-    /** Selects a log engine other than the default. */
+    /**
+     * Selects a log engine other than the default. The etcd engine needs {@code etcd} on the PATH.
+     */
     public ChaosRound withEngine(LogEngine logEngine) {
         engine = logEngine;
         return this;
@@ -78,12 +82,7 @@ public final class ChaosRound {
     public RoundResult run() throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         SplittableRandom random = new SplittableRandom(seed);
-        try (ChaosCluster cluster =
-                new ChaosCluster(
-                        directory,
-                        engine,
-                        useNamespaces ? NamespaceNetwork.create() : new ProxyNetwork(),
-                        kind.needsPreloadLibrary() ? library : Optional.empty())) {
+        try (ChaosCluster cluster = createCluster()) {
             ClientWorkload workload =
                     new ClientWorkload(history, cluster::randomClientAddress, random.nextLong());
             try {
@@ -122,6 +121,22 @@ public final class ChaosRound {
                 Duration.ofNanos(System.nanoTime() - startNanos),
                 events,
                 anomalies);
+    }
+
+    private ChaosCluster createCluster() throws IOException, InterruptedException {
+        Optional<LocalEtcdCluster> etcd =
+                engine == LogEngine.ETCD
+                        ? Optional.of(
+                                LocalEtcdCluster.start(Path.of("etcd"), ETCD_MEMBERS, directory))
+                        : Optional.empty();
+        return new ChaosCluster(
+                directory,
+                engine,
+                useNamespaces
+                        ? NamespaceNetwork.create()
+                        : new ProxyNetwork(etcd.map(LocalEtcdCluster::endpoints).orElse(List.of())),
+                kind.needsPreloadLibrary() ? library : Optional.empty(),
+                etcd);
     }
 
     private void recover(ChaosCluster cluster) throws IOException, InterruptedException {

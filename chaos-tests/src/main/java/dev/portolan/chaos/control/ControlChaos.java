@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * {@code portolan chaos control}: runs fault injection rounds against the control store. The seed
@@ -66,6 +67,12 @@ public final class ControlChaos implements Callable<Integer> {
                     FaultKind.CLOCK_JUMP,
                     FaultKind.MEMBERSHIP);
 
+    /** The faults that consecutive seeds cycle through on the etcd engine. */
+    private static final List<FaultKind> ETCD_CYCLE =
+            Stream.of(FaultKind.values())
+                    .filter(fault -> fault.isSupportedBy(LogEngine.ETCD))
+                    .toList();
+
     @Spec private CommandSpec spec;
 
     @Option(
@@ -82,7 +89,7 @@ public final class ControlChaos implements Callable<Integer> {
     @Option(
             names = "--engine",
             converter = EngineConverter.class,
-            description = "The log engine: embedded or atomix (default: embedded).")
+            description = "The log engine: embedded, etcd or atomix (default: embedded).")
     private LogEngine engine = LogEngine.EMBEDDED;
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("control.tsv");
@@ -127,6 +134,19 @@ public final class ControlChaos implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--namespaces needs root and the ip command");
         }
+        if (namespaces && engine == LogEngine.ETCD) {
+            throw new ParameterException(
+                    spec.commandLine(), "--namespaces does not work with --engine etcd");
+        }
+        if (kind != null && !kind.isSupportedBy(engine)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--kind "
+                            + kind
+                            + " does not apply to the engine "
+                            + engine
+                            + ": choose another --engine");
+        }
         Files.createDirectories(workDirectory);
         Optional<PreloadLibrary> library = PreloadLibrary.build(librarySource, workDirectory);
         if (library.isEmpty()) {
@@ -170,7 +190,8 @@ public final class ControlChaos implements Callable<Integer> {
     }
 
     private FaultKind kindForSeed(long roundSeed) {
-        return kind == null ? CYCLE.get((int) ((roundSeed - 1) % CYCLE.size())) : kind;
+        List<FaultKind> cycle = engine == LogEngine.ETCD ? ETCD_CYCLE : CYCLE;
+        return kind == null ? cycle.get((int) ((roundSeed - 1) % cycle.size())) : kind;
     }
 
     private RoundResult run(FaultKind faultKind, long roundSeed, Optional<PreloadLibrary> library)

@@ -33,7 +33,7 @@ final class DeposedLeaderFault {
         if (paused) {
             cluster.process(oldLeader).pause();
         } else {
-            for (int other : others) {
+            for (int other : cluster.partnersOf(oldLeader)) {
                 cluster.network().block(oldLeader, other);
                 cluster.network().block(other, oldLeader);
             }

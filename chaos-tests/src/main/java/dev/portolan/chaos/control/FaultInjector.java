@@ -78,8 +78,16 @@ final class FaultInjector {
             case DEPOSED_BY_PARTITION, DEPOSED_BY_PAUSE -> {
                 return new DeposedLeaderFault(cluster, events).inject(kind);
             }
+            case ETCD_KILL -> etcdFault().killMember();
+            case ETCD_PAUSE -> etcdFault().pauseMember();
+            case ETCD_QUORUM_LOSS -> etcdFault().loseQuorum();
+            case ETCD_COMPACTION -> etcdFault().compactBehind(pickTarget());
         }
         return List.of();
+    }
+
+    private EtcdFault etcdFault() {
+        return new EtcdFault(cluster, workload, random, events);
     }
 
     private void powerCut(boolean leaderLast) throws IOException, InterruptedException {
@@ -142,6 +150,10 @@ final class FaultInjector {
         int leader = leader();
         int follower = follower();
         int node = random.nextBoolean() ? leader : follower;
+        int partner =
+                cluster.engine() == LogEngine.ETCD
+                        ? cluster.partnersOf(leader).get(random.nextInt(cluster.etcd().size()))
+                        : follower;
         switch (random.nextInt(6)) {
             case 0 -> {
                 isolate(node, true, true);
@@ -156,14 +168,14 @@ final class FaultInjector {
                 events.add("node " + node + ": incoming traffic is blocked");
             }
             case 3 -> {
-                cluster.network().block(leader, follower);
-                cluster.network().block(follower, leader);
-                events.add("traffic between nodes " + leader + " and " + follower + " is blocked");
+                cluster.network().block(leader, partner);
+                cluster.network().block(partner, leader);
+                events.add("traffic between nodes " + leader + " and " + partner + " is blocked");
             }
             case 4 -> {
                 boolean fromLeader = random.nextBoolean();
-                int from = fromLeader ? leader : follower;
-                int to = fromLeader ? follower : leader;
+                int from = fromLeader ? leader : partner;
+                int to = fromLeader ? partner : leader;
                 cluster.network().block(from, to);
                 events.add("traffic to node " + to + " from node " + from + " is blocked");
             }
@@ -249,11 +261,11 @@ final class FaultInjector {
 
     private void isolate(int node, boolean outgoing, boolean incoming)
             throws IOException, InterruptedException {
-        for (int other : cluster.nodes()) {
-            if (other != node && outgoing) {
+        for (int other : cluster.partnersOf(node)) {
+            if (outgoing) {
                 cluster.network().block(node, other);
             }
-            if (other != node && incoming) {
+            if (incoming) {
                 cluster.network().block(other, node);
             }
         }

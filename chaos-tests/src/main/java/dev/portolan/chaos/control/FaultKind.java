@@ -47,7 +47,17 @@ public enum FaultKind {
     /**
      * Pauses and resumes the leader, then reads a key from it that its successor has overwritten.
      */
-    DEPOSED_BY_PAUSE(false);
+    DEPOSED_BY_PAUSE(false),
+    /** Kills one etcd member, usually its leader, with {@code kill -9}. */
+    ETCD_KILL(false),
+    /** Pauses one etcd member, usually its leader, with SIGSTOP. */
+    ETCD_PAUSE(false),
+    /** Kills two or all three etcd members, and restarts them. */
+    ETCD_QUORUM_LOSS(false),
+    /**
+     * Pauses a node while the others replace the log that it needs by snapshots, and compact etcd.
+     */
+    ETCD_COMPACTION(false);
 
     private final boolean needsPreloadLibrary;
 
@@ -56,10 +66,33 @@ public enum FaultKind {
     }
 
     /**
-     * Returns true if the fault can run on an engine. The Atomix engine has no membership changes.
+     * Returns true if the fault can run on an engine. Only the embedded engine has membership
+     * changes, and nodes on etcd have no disks.
      */
     public boolean isSupportedBy(LogEngine engine) {
-        return this != MEMBERSHIP || engine == LogEngine.EMBEDDED;
+        return switch (this) {
+            case KILL,
+                    KILL_ALL,
+                    PAUSE,
+                    PARTITION,
+                    ROLLING_RESTART,
+                    CLOCK_JUMP,
+                    DEPOSED_BY_PARTITION,
+                    DEPOSED_BY_PAUSE ->
+                    true;
+            case POWER_CUT,
+                    POWER_CUT_LEADER_LAST,
+                    WIPE,
+                    LAG,
+                    SLOW_DISK,
+                    FULL_DISK,
+                    SYNC_ERROR,
+                    BIT_FLIP ->
+                    engine != LogEngine.ETCD;
+            case MEMBERSHIP -> engine == LogEngine.EMBEDDED;
+            case ETCD_KILL, ETCD_PAUSE, ETCD_QUORUM_LOSS, ETCD_COMPACTION ->
+                    engine == LogEngine.ETCD;
+        };
     }
 
     /** Returns true if the fault needs the LD_PRELOAD library, and therefore a C compiler. */

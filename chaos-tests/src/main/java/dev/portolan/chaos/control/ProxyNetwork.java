@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,13 +43,21 @@ final class ProxyNetwork implements ChaosNetwork {
     private boolean closed;
 
     ProxyNetwork() throws IOException {
+        this(List.of());
+    }
+
+    /** Creates a network in which each node also has a proxy to each etcd member. */
+    ProxyNetwork(List<URI> etcdEndpoints) throws IOException {
+        for (int member = 0; member < etcdEndpoints.size(); member++) {
+            raftPorts.put(FIRST_ETCD_MEMBER + member, etcdEndpoints.get(member).getPort());
+        }
         List<Integer> freePorts = LoopbackPorts.allocate(2 * ALL_NODES.size());
         for (int node : ALL_NODES) {
             raftPorts.put(node, freePorts.removeFirst());
             clientPorts.put(node, freePorts.removeFirst());
         }
         for (int from : ALL_NODES) {
-            for (int to : ALL_NODES) {
+            for (int to : raftPorts.keySet()) {
                 if (from != to) {
                     Direction direction = new Direction(from, to);
                     ServerSocket listener =

@@ -15,6 +15,8 @@ final class RoundResultsFile {
     /** The index of the engine column. Older rows lack the column; they ran on Atomix. */
     private static final int ENGINE_COLUMN = 8;
 
+    private static final String FORMER_EMBEDDED_NAME = "PORTOLAN";
+
     private final TsvFile file;
 
     RoundResultsFile(Path file) {
@@ -27,6 +29,7 @@ final class RoundResultsFile {
             String rowEngine =
                     row.size() > ENGINE_COLUMN
                             ? row.get(ENGINE_COLUMN)
+                                    .replace(FORMER_EMBEDDED_NAME, LogEngine.EMBEDDED.toString())
                             : LogEngine.ATOMIX.toString();
             if (rowEngine.equals(engine.toString())
                     && row.get(0).equals(kind.toString())

@@ -59,7 +59,11 @@ final class SoakRun {
     Outcome run() throws IOException, InterruptedException {
         try (ChaosCluster cluster =
                 new ChaosCluster(
-                        directory, LogEngine.EMBEDDED, new ProxyNetwork(), Optional.empty())) {
+                        directory,
+                        LogEngine.EMBEDDED,
+                        new ProxyNetwork(),
+                        Optional.empty(),
+                        Optional.empty())) {
             cluster.startAll();
             for (int node : cluster.nodes()) {
                 cluster.awaitReady(node, READY_TIMEOUT);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.chaos.disk.PreloadLibrary;
+import dev.portolan.control.engines.LogEngine;
 import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +24,7 @@ import java.util.Optional;
 
 /**
  * A short version of {@code portolan chaos control}: two power cuts, two deposed leaders and four
- * other faults.
+ * other faults on the embedded engine, and one round on etcd.
  */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
@@ -57,6 +59,18 @@ class ControlChaosIT {
     }
 
     @Test
+    void staysLinearizableWhenEtcdLosesItsQuorum() throws Exception {
+        assertPassesOnEtcd(FaultKind.ETCD_QUORUM_LOSS);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"DEPOSED_BY_PAUSE", "PARTITION", "KILL_ALL", "ETCD_PAUSE"})
+    void staysLinearizableOnEtcd(FaultKind kind) throws Exception {
+        assertPassesOnEtcd(kind);
+    }
+
+    @Test
     void detectsDataLossAfterPowerCutWhenSyncsAreIgnored() throws Exception {
         requirePrograms(FaultKind.POWER_CUT);
         RoundResult result =
@@ -66,6 +80,16 @@ class ControlChaosIT {
                 .anySatisfy(anomaly -> assertThat(anomaly).contains("lost acknowledged writes"))
                 .anySatisfy(
                         anomaly -> assertThat(anomaly).contains("not shown to be linearizable"));
+    }
+
+    private void assertPassesOnEtcd(FaultKind kind) throws Exception {
+        requirePrograms(kind);
+        ExternalPrograms.require("etcd");
+        RoundResult result =
+                new ChaosRound(kind, 1, scratch, library).withEngine(LogEngine.ETCD).run();
+
+        assertThat(result.anomalies()).as("%s: %s", kind, result.events()).isEmpty();
+        assertThat(result.acknowledgedWrites()).isGreaterThan(150);
     }
 
     private static void requirePrograms(FaultKind kind) {

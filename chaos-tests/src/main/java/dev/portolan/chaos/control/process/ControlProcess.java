@@ -4,6 +4,7 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.control.engines.ControlNode;
 import dev.portolan.control.engines.ControlOptions;
 import dev.portolan.control.engines.LogEngine;
+import dev.portolan.control.engines.etcd.EtcdOptions;
 import dev.portolan.control.raft.peer.PeerIdentity;
 import dev.portolan.daemon.node.RenewingNodeCredentials;
 import dev.portolan.model.control.NodeAddress;
@@ -16,9 +17,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +32,7 @@ import java.util.stream.Stream;
  * <p>Arguments: the node name; the data directory; the {@code HOST:PORT} for clients; an {@link
  * LogEngine}; {@code found} (bootstrap) or {@code join}; the membership as {@code
  * NAME=HOST:PORT,...}; and, in the same format, addresses to dial instead of those in the
- * membership.
+ * membership, or those of the etcd members.
  */
 public final class ControlProcess {
     private static final Logger LOG = LoggerFactory.getLogger(ControlProcess.class);
@@ -65,8 +68,18 @@ public final class ControlProcess {
         NodeName self = new NodeName(arguments[0]);
         Path dataDirectory = Path.of(arguments[1]);
         InstantSource clock = InstantSource.system();
-        return ControlOptions.of(CLUSTER, self, parsePeers(arguments[5]), dataDirectory, clock)
-                .withEngine(LogEngine.valueOf(arguments[3]))
+        ControlOptions options =
+                ControlOptions.of(CLUSTER, self, parsePeers(arguments[5]), dataDirectory, clock);
+        LogEngine engine = LogEngine.valueOf(arguments[3]);
+        if (engine == LogEngine.ETCD) {
+            List<URI> endpoints =
+                    parsePeers(arguments[6]).stream()
+                            .map(member -> URI.create("http://" + member.hostAndPort()))
+                            .toList();
+            return options.withEtcd(
+                    new EtcdOptions(endpoints, EtcdOptions.DEFAULT_PREFIX, Optional.empty()));
+        }
+        return options.withEngine(engine)
                 .withJoin(arguments[4].equals("join"))
                 .withRoutes(parsePeers(arguments[6]))
                 .withCredentials(
