@@ -16,8 +16,11 @@ public enum BenchmarkTool {
     CC("gcc"),
     DNSPERF("dnsperf"),
     ETCD("etcd-server"),
+    ETCDCTL("etcd-client"),
     H2LOAD("nghttp2-client"),
     KNOTD("knot"),
+    /** Debian has none; scripts/ci-prerequisites installs it from conda-forge. */
+    KUBE_APISERVER("kubernetes-server"),
     NAMED("bind9"),
     NSD("nsd"),
     OPENSSL("openssl"),
@@ -63,7 +66,7 @@ public enum BenchmarkTool {
     }
 
     private String program() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Searches {@code PATH}, then {@code /usr/sbin}, where Debian installs servers. */

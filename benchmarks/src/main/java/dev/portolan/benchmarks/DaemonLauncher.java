@@ -1,8 +1,13 @@
 package dev.portolan.benchmarks;
 
+import dev.portolan.api.security.CertificateAuthority;
+import dev.portolan.model.resource.Json;
+
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,12 +26,34 @@ public record DaemonLauncher(Path directory, String node) {
      * @param peers the entries of {@code control.peers} in YAML flow style; empty for a single node
      */
     public ChildProcess start(int raftPort, int apiPort, String peers) throws IOException {
+        return start(
+                apiPort,
+                "control: {raft: \"127.0.0.1:%d\", peers: [%s]}".formatted(raftPort, peers));
+    }
+
+    /**
+     * Starts a node on the etcd engine and returns at once. The first call creates the certificate
+     * authority.
+     *
+     * @param moreSettings further top-level settings in YAML
+     */
+    public ChildProcess startOnEtcd(List<URI> endpoints, String moreSettings) throws IOException {
+        var _ =
+                CertificateAuthority.loadOrCreate(
+                        directory.resolve("pki"), "portolan", InstantSource.system());
+        return start(
+                0,
+                "control: {engine: etcd, etcd: {endpoints: %s}}\n%s"
+                        .formatted(Json.tree(endpoints), moreSettings));
+    }
+
+    private ChildProcess start(int apiPort, String engineSettings) throws IOException {
         Path settings =
                 Files.writeString(
                         directory.resolve(node + ".yaml"),
                         """
                         node: {name: %s, dataDir: "%s"}
-                        control: {raft: "127.0.0.1:%d", peers: [%s]}
+                        %s
                         api: {listen: "127.0.0.1:%d", pki: "%s"}
                         grpc: {listen: "127.0.0.1:0"}
                         dns: {listen: "127.0.0.1:0", health: "127.0.0.1:0", ready: "127.0.0.1:0", metrics: "127.0.0.1:0"}
@@ -34,8 +61,7 @@ public record DaemonLauncher(Path directory, String node) {
                                 .formatted(
                                         node,
                                         directory.resolve(node),
-                                        raftPort,
-                                        peers,
+                                        engineSettings,
                                         apiPort,
                                         directory.resolve("pki")));
         return ChildProcess.start(

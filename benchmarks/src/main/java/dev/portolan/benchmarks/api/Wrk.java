@@ -6,11 +6,11 @@ import dev.portolan.benchmarks.ToolOutput;
 import java.io.IOException;
 import java.util.stream.Stream;
 
-/** A driver of {@code wrk} with one HTTP/1.1 connection. */
-final class Wrk {
+/** A driver of {@code wrk}. */
+public final class Wrk {
     private Wrk() {}
 
-    /** Repeats a GET request, and returns its median latency. */
+    /** Repeats a GET request on one HTTP/1.1 connection, and returns its median latency. */
     static double medianMillis(String url, String token, String accept, int seconds)
             throws IOException {
         return medianMillis(
@@ -25,12 +25,16 @@ final class Wrk {
                         url));
     }
 
-    static double medianMillis(ToolOutput output) {
-        // wrk exits with 0 even if every request fails.
+    /** Checks wrk's report, because it exits with 0 even if every request fails. */
+    public static void requireSuccess(ToolOutput output) {
         if (Stream.of("Non-2xx", "Socket errors", " 0 requests in")
                 .anyMatch(output.text()::contains)) {
             throw new IllegalStateException("requests failed:\n" + output.text());
         }
+    }
+
+    static double medianMillis(ToolOutput output) {
+        requireSuccess(output);
         var median = output.require(" 50% +([0-9.]+)(us|ms|s)");
         double value = Double.parseDouble(median.group(1));
         return switch (median.group(2)) {

@@ -9,6 +9,7 @@ import dev.portolan.benchmarks.api.ApiSuite;
 import dev.portolan.benchmarks.control.ControlSuite;
 import dev.portolan.benchmarks.control.TakeoverSuite;
 import dev.portolan.benchmarks.dns.DnsSuite;
+import dev.portolan.benchmarks.members.EtcdEngineSuite;
 import dev.portolan.benchmarks.members.IdleMembersSuite;
 import dev.portolan.benchmarks.members.LostMemberSuite;
 import dev.portolan.benchmarks.members.MembersSuite;
@@ -48,6 +49,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new DnsSuite(),
                     new ControlSuite(),
                     new TakeoverSuite(),
+                    new EtcdEngineSuite(),
                     new ApiSuite(),
                     new MembersSuite(),
                     new LostMemberSuite(),

@@ -19,7 +19,11 @@ record BenchmarkDaemon(ChildProcess process, ControlClient api) implements AutoC
     /** Returns once the API serves. The working directory must be a built checkout. */
     static BenchmarkDaemon start(Path directory) throws IOException {
         var launcher = new DaemonLauncher(directory, "bench");
-        ChildProcess process = launcher.start(LocalPorts.findFree(1).getFirst(), 0, "");
+        return await(launcher, launcher.start(LocalPorts.findFree(1).getFirst(), 0, ""));
+    }
+
+    /** Returns once the API of a node that has just been started serves. */
+    static BenchmarkDaemon await(DaemonLauncher launcher, ChildProcess process) throws IOException {
         Path kubeconfig =
                 BenchmarkPoller.until(
                         Duration.ofMinutes(2),
