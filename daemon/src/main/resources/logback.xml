@@ -19,6 +19,8 @@
   </appender>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.atomix" level="WARN"/>
+  <!-- jetcd warns about every failed request; the etcd engine reports the outage. -->
+  <logger name="io.etcd.jetcd" level="ERROR"/>
   <!-- Warns of every version that Kubernetes itself calls beta. -->
   <logger name="io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils" level="ERROR"/>
   <!-- These print a stack trace for every retry of every watch. Portolan reports an outage itself, once. -->

@@ -27,7 +27,7 @@ final class NodesReport {
     static String table(ListNodesResponse nodes) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "ADDRESS", "ROLE", "BEHIND", "LAST CONTACT"));
-        nodes.getNodesList().forEach(node -> rows.add(row(node)));
+        nodes.getNodesList().forEach(node -> rows.add(row(node, hasVotes(nodes))));
         return ExplainReport.table(rows) + "\n" + quorumSummary(nodes);
     }
 
@@ -44,7 +44,7 @@ final class NodesReport {
                     list.addObject()
                             .put("name", node.getName())
                             .put("address", address(node))
-                            .put("role", role(node));
+                            .put("role", role(node, hasVotes(nodes)));
             if (node.hasProgress()) {
                 entry.put("entriesBehind", node.getProgress().getEntriesBehind())
                         .put("silentMillis", node.getProgress().getSilentMillis());
@@ -60,7 +60,7 @@ final class NodesReport {
                             long silentMillis = node.getProgress().getSilentMillis();
                             return node.getName()
                                     + " ("
-                                    + role(node)
+                                    + role(node, hasVotes(nodes))
                                     + (silentMillis < RECENT_CONTACT_MILLIS
                                             ? ""
                                             : ", last contact " + silentMillis / 1000 + " s ago")
@@ -71,34 +71,46 @@ final class NodesReport {
                 + quorumSummary(nodes).substring(1);
     }
 
+    /** Returns false for a current view without progress, which no Raft leader of ours reports. */
+    private static boolean hasVotes(ListNodesResponse nodes) {
+        return !isLeaderView(nodes)
+                || nodes.getNodesList().stream().anyMatch(ControlNode::hasProgress);
+    }
+
+    private static boolean isLeaderView(ListNodesResponse nodes) {
+        return nodes.getNodesList().stream()
+                .anyMatch(node ->
+                        node.getRole() == Role.ROLE_LEADER
+                                && node.getName().equals(nodes.getSeenBy()));
+    }
+
     private static String quorumSummary(ListNodesResponse nodes) {
+        if (!hasVotes(nodes)) {
+            return "  This engine reports neither votes nor progress.";
+        }
         long voters =
                 nodes.getNodesList().stream()
                         .filter(node -> node.getRole() != Role.ROLE_JOINING)
                         .count();
-        boolean isLeaderView =
-                nodes.getNodesList().stream()
-                        .anyMatch(node ->
-                                node.getRole() == Role.ROLE_LEADER
-                                        && node.getName().equals(nodes.getSeenBy()));
+
         return "  Writes need %d of %d votes.%s"
                 .formatted(
                         voters / 2 + 1,
                         voters,
-                        isLeaderView
+                        isLeaderView(nodes)
                                 ? ""
                                 : " Node "
                                         + nodes.getSeenBy()
                                         + " cannot reach a leader, so its view may be stale.");
     }
 
-    private static List<String> row(ControlNode node) {
+    private static List<String> row(ControlNode node, boolean hasVotes) {
         NodeProgress progress = node.getProgress();
         boolean isKnown = node.hasProgress();
         return List.of(
                 node.getName(),
                 address(node),
-                role(node),
+                role(node, hasVotes),
                 isKnown ? Long.toString(progress.getEntriesBehind()) : "?",
                 !isKnown
                         ? "?"
@@ -111,10 +123,10 @@ final class NodesReport {
         return new HostPort(node.getHost(), node.getPort()).toString();
     }
 
-    private static String role(ControlNode node) {
+    private static String role(ControlNode node, boolean hasVotes) {
         return switch (node.getRole()) {
             case ROLE_LEADER -> "leader";
-            case ROLE_VOTER -> "voter";
+            case ROLE_VOTER -> hasVotes ? "voter" : "follower";
             case ROLE_JOINING -> "joining";
             case ROLE_UNSPECIFIED, UNRECOGNIZED -> "unknown";
         };

@@ -55,6 +55,15 @@ class NodesCommandIT {
     }
 
     @Test
+    void countsNoVotesOnAnEngineThatReportsNone() {
+        cluster.dropProgress();
+
+        assertThat(commands.runAgainstServer("nodes").out())
+                .contains("follower")
+                .doesNotContain("voter", "Writes need");
+    }
+
+    @Test
     void listsNodesAsJson() {
         assertThat(commands.runAgainstServer("nodes", "-o", "json").out())
                 .startsWith("{")

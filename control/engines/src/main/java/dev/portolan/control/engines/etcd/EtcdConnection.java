@@ -55,6 +55,14 @@ final class EtcdConnection implements AutoCloseable {
     private static final Duration MIN_WRITE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RANGE_TIMEOUT = Duration.ofSeconds(30);
 
+    /**
+     * After it has reported a failed watch, jetcd schedules a retry, and logs a stack trace if it
+     * is closed by then.
+     */
+    private static final Duration CLOSE_DELAY = Duration.ofMillis(200);
+
+    private static final ExecutorService CALLBACKS = Executors.newVirtualThreadPerTaskExecutor();
+
     /** The keys that a request returned, with etcd's revision and IDs at that time. */
     record Result(List<EtcdValue> values, long revision, long clusterId, long memberId) {
         Result(List<KeyValue> values, Response.Header header) {
@@ -79,8 +87,8 @@ final class EtcdConnection implements AutoCloseable {
     private final URI endpoint;
     private final Duration timeout;
     private final Client client;
-    private final ExecutorService callbacks = Executors.newVirtualThreadPerTaskExecutor();
-    private final Set<CompletableFuture<?>> inFlight = ConcurrentHashMap.newKeySet();
+
+    private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
     private final AtomicReference<@Nullable EtcdException> failure = new AtomicReference<>();
     private final BlockingQueue<List<WatchEvent>> watchBacklog = new LinkedBlockingQueue<>();
     private final AtomicLong watchBacklogBytes = new AtomicLong();
@@ -96,7 +104,7 @@ final class EtcdConnection implements AutoCloseable {
         ClientBuilder builder =
                 Client.builder()
                         .endpoints(endpoint)
-                        .executorService(callbacks)
+                        .executorService(CALLBACKS)
                         .waitForReady(false)
                         .retryMaxAttempts(0)
                         .connectTimeout(timeout)
@@ -256,7 +264,7 @@ final class EtcdConnection implements AutoCloseable {
     /** Ends this connection for all its users, and returns the cause for throwing. */
     EtcdException fail(EtcdException cause) {
         if (failure.compareAndSet(null, cause)) {
-            inFlight.forEach(request -> request.cancel(false));
+            cancellations.forEach(Runnable::run);
             watchBacklog.add(List.of());
         }
         return cause;
@@ -277,8 +285,8 @@ final class EtcdConnection implements AutoCloseable {
     @Override
     public void close() {
         fail(EtcdException.unavailable("the connection to etcd at " + endpoint + " is closed"));
-        client.close();
-        callbacks.shutdown();
+        CompletableFuture.delayedExecutor(CLOSE_DELAY.toMillis(), TimeUnit.MILLISECONDS, CALLBACKS)
+                .execute(client::close);
     }
 
     private void enqueue(List<WatchEvent> events) {
@@ -313,7 +321,8 @@ final class EtcdConnection implements AutoCloseable {
         } catch (RuntimeException e) {
             throw fail(EtcdException.of(endpoint, e));
         }
-        inFlight.add(request);
+        Runnable cancel = () -> request.cancel(false);
+        cancellations.add(cancel);
         try {
             requireOpen();
             return request.get(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -333,7 +342,7 @@ final class EtcdConnection implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw EtcdException.unavailable("interrupted while waiting for etcd");
         } finally {
-            inFlight.remove(request);
+            cancellations.remove(cancel);
         }
     }
 }

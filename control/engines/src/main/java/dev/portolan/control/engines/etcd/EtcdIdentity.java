@@ -76,8 +76,8 @@ record EtcdIdentity(int format, String cluster, String uid) {
     void requireCluster(String expected, EtcdKeys keys) {
         if (!cluster.equals(expected)) {
             throw new IllegalStateException(
-                    ("the etcd prefix %s belongs to the control cluster \"%s\", not \"%s\": correct"
-                                    + " control.cluster, or choose another control.etcd.prefix")
+                    ("the etcd prefix %s belongs to the control cluster \"%s\", not \"%s\": choose"
+                                    + " another control.etcd.prefix")
                             .formatted(keys.prefix(), cluster, expected));
         }
     }

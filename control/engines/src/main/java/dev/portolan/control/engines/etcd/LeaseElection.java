@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LeaseElection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseElection.class);
-    private static final int RENEWALS_PER_LEASE = 5;
+    private static final int RENEWALS_PER_LEASE = 10;
 
     /**
      * The number of renewals after which the holder of this node's name cannot be a dead process.
@@ -169,6 +169,7 @@ final class LeaseElection implements AutoCloseable {
                 ? holder.lease() == lease
                 : etcd.commit(
                                 new EtcdTransaction()
+                                        .ifPresent(keys.identity())
                                         .ifAbsent(key)
                                         .put(key, LeasedKeys.format(options.self()), lease))
                         .isPresent();

@@ -3,7 +3,7 @@ package dev.portolan.control.engines.etcd;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.assertFails;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.eventually;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.isLeader;
-import static dev.portolan.control.engines.etcd.EtcdTestbed.valueOf;
+import static dev.portolan.control.engines.etcd.EtcdTestbed.read;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.write;
 import static dev.portolan.control.store.ResourceStoreContract.configMapKey;
 import static dev.portolan.control.store.ResourceStoreContract.configMapWith;
@@ -170,7 +170,7 @@ class EtcdLeadershipIT {
 
             bed.etcd.kill(1);
             eventually(() -> assertThat(isLeader(node)).isFalse());
-            assertFails(() -> valueOf(node, "kept"), Reason.UNAVAILABLE, "etcd");
+            assertFails(() -> read(node, "kept"), Reason.UNAVAILABLE, "etcd");
             assertFails(
                     () ->
                             node.store()
@@ -183,7 +183,7 @@ class EtcdLeadershipIT {
 
             bed.etcd.start(0);
             assertThat(EtcdTestbed.awaitLeadership(node)).isGreaterThan(term);
-            eventually(() -> assertThat(valueOf(node, "refused")).isEmpty());
+            eventually(() -> assertThat(read(node, "refused")).isEmpty());
             assertThat(node.store().revision()).isEqualTo(revision);
         }
     }

@@ -9,6 +9,7 @@ import dev.portolan.control.store.backup.BackupException;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,15 @@ class EtcdRefusalsIT {
                 .isInstanceOf(BackupException.class)
                 .hasMessageContaining("/used is not empty");
         assertThat(bed.etcdRevision()).isEqualTo(revision);
+    }
+
+    @Test
+    @Tag("long")
+    void givesUpOnAnEtcdThatDoesNotAnswer() throws Exception {
+        CuttableLink link = bed.link();
+        link.cut();
+
+        assertRefused(bed.options("a", link.options()), "check that etcd runs and has a quorum");
     }
 
     private ControlOptions options(String prefix) {

@@ -2,7 +2,7 @@ package dev.portolan.control.engines.etcd;
 
 import static dev.portolan.control.engines.etcd.EtcdTestbed.assertFails;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.eventually;
-import static dev.portolan.control.engines.etcd.EtcdTestbed.valueOf;
+import static dev.portolan.control.engines.etcd.EtcdTestbed.read;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.write;
 import static dev.portolan.control.store.ResourceStoreContract.configMapKey;
 
@@ -75,6 +75,7 @@ class EtcdRestoreIT {
             assertThat(listener.awaitClosed().reason()).isEqualTo(Reason.EXPIRED);
         }
         assertJumpedPast(lost, first, second);
+        eventually(() -> assertThat(first.state().reportedLevel("b")).isPresent());
         eventually(() ->
                 assertThat(
                                 Stream.of(first, second)
@@ -122,7 +123,7 @@ class EtcdRestoreIT {
 
         link.heal();
 
-        eventually(() -> assertThat(valueOf(witness, "diverged")).contains("value 9"));
+        eventually(() -> assertThat(read(witness, "diverged")).contains("value 9"));
         assertJumpedPast(lost, witness, unaware);
     }
 
@@ -149,7 +150,7 @@ class EtcdRestoreIT {
         Revision revision = write(node, "kept", "1").revision();
         bed.etcd.kill(0);
         bed.etcd.start(0);
-        eventually(() -> assertThat(valueOf(node, "kept")).contains("1"));
+        eventually(() -> assertThat(read(node, "kept")).contains("1"));
         assertThat(List.of(node, bed.start("b")))
                 .allMatch(each -> each.store().revision().equals(revision));
 
@@ -167,11 +168,11 @@ class EtcdRestoreIT {
 
         eventually(() ->
                 assertFails(
-                        () -> valueOf(node, "kept"),
+                        () -> read(node, "kept"),
                         Reason.UNAVAILABLE,
                         "/portolan/identity is missing"));
         assertThat(node.store().get(configMapKey("kept"), ReadConsistency.LOCAL)).isPresent();
-        eventually(() -> assertThat(bed.etcdctl("get", "--prefix", "/")).isEmpty());
+        assertThat(bed.etcdctl("get", "--prefix", "/")).isEmpty();
 
         EtcdBackups.restore(backup, Duration.ZERO, bed.etcd.options());
 
@@ -187,13 +188,13 @@ class EtcdRestoreIT {
     private static void assertJumpedPast(Revision lost, ControlNode... nodes) {
         for (ControlNode node : nodes) {
             eventually(() -> {
-                assertThat(valueOf(node, "lost")).isEmpty();
+                assertThat(read(node, "lost")).isEmpty();
                 assertFails(
                         () -> node.store().listAt(ResourceType.CONFIG_MAPS, Namespace.NONE, lost),
                         Reason.EXPIRED,
                         "too old");
             });
-            assertThat(valueOf(node, "kept")).contains("1");
+            assertThat(read(node, "kept")).contains("1");
             assertThat(node.state().get(configMapKey("kept")).orElseThrow().revision())
                     .isGreaterThan(lost);
             assertThat(write(node, "after", "1").revision()).isGreaterThan(lost);

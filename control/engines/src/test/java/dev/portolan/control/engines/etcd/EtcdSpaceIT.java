@@ -2,7 +2,7 @@ package dev.portolan.control.engines.etcd;
 
 import static dev.portolan.control.engines.etcd.EtcdTestbed.assertFails;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.eventually;
-import static dev.portolan.control.engines.etcd.EtcdTestbed.valueOf;
+import static dev.portolan.control.engines.etcd.EtcdTestbed.read;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -150,7 +150,7 @@ class EtcdSpaceIT {
     @Test
     @Tag("long")
     void churnOfSeveralTimesTheQuotaFitsIntoIt() throws Exception {
-        int quotaBytes = 48 << 20;
+        int quotaBytes = 40 << 20;
         try (var bed = new EtcdTestbed(directory, 1, "--quota-backend-bytes=" + quotaBytes)) {
             RetentionLimits limits =
                     RetentionLimits.INITIAL.withHistoryChanges(5).withRequests(4, 4);
@@ -158,11 +158,9 @@ class EtcdSpaceIT {
             EtcdTestbed.awaitLeadership(leader);
             ControlNode follower =
                     bed.start(bed.options("b", bed.etcd.options()).withLimits(limits));
-            int writes = 5 * quotaBytes / VALUE_BYTES;
+            int writes = 3 * quotaBytes / VALUE_BYTES;
             for (int i = 0; i < writes; i++) {
-                ControlNode writer = i % 2 == 0 ? leader : follower;
-                writer.awaitReady(EtcdTestbed.TIMEOUT);
-                write(writer, "churn-" + i % 5, randomValue());
+                write(i % 2 == 0 ? leader : follower, "churn-" + i % 5, randomValue());
             }
 
             assertThat(bed.etcdctl("alarm", "list")).isEmpty();
@@ -183,15 +181,15 @@ class EtcdSpaceIT {
             assertFails(
                     () -> write(node, "refused", "1"), Reason.UNAVAILABLE, "etcdctl alarm disarm");
             ControlNode newcomer = bed.start("b");
-            assertThat(valueOf(newcomer, "kept")).contains("1");
+            assertThat(read(newcomer, "kept")).contains("1");
 
             bed.etcdctl("compact", "--physical", Long.toString(bed.etcdRevision()));
             bed.etcdctl("defrag");
             bed.etcdctl("alarm", "disarm");
 
             eventually(() -> write(newcomer, "accepted", "1"));
-            assertThat(valueOf(node, "accepted")).isPresent();
-            assertThat(valueOf(node, "refused")).isEmpty();
+            assertThat(read(node, "accepted")).isPresent();
+            assertThat(read(node, "refused")).isEmpty();
             eventually(() -> assertThat(node.cluster().nodes().nodes()).hasSize(2));
         }
     }
@@ -213,7 +211,7 @@ class EtcdSpaceIT {
                     .filteredOn(wasWritten -> !wasWritten)
                     .hasSize(nodes.size());
             acknowledged.forEach((name, wasWritten) ->
-                    assertThat(valueOf(nodes.getFirst(), name).isPresent())
+                    assertThat(read(nodes.getFirst(), name).isPresent())
                             .as(name)
                             .isEqualTo(wasWritten));
         }

@@ -153,7 +153,7 @@ final class EtcdTestbed implements AutoCloseable {
     }
 
     /** Reads a ConfigMap's value linearizably. */
-    static Optional<String> valueOf(ControlNode node, String name) {
+    static Optional<String> read(ControlNode node, String name) {
         return node.store()
                 .get(configMapKey(name), ReadConsistency.LINEARIZABLE)
                 .map(object -> object.content().text("data", "value"));

@@ -1,6 +1,6 @@
 package dev.portolan.control.engines.etcd;
 
-import static dev.portolan.control.engines.etcd.EtcdTestbed.valueOf;
+import static dev.portolan.control.engines.etcd.EtcdTestbed.read;
 import static dev.portolan.control.engines.etcd.EtcdTestbed.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,7 +67,7 @@ class EtcdTlsIT {
         ControlNode node = bed.start(bed.options("a", options("127.0.0.1", "ca", "client")));
         write(node, "greeting", "hello");
 
-        assertThat(valueOf(node, "greeting")).contains("hello");
+        assertThat(read(node, "greeting")).contains("hello");
     }
 
     @ParameterizedTest
@@ -127,7 +127,7 @@ class EtcdTlsIT {
             write(node, "greeting", "hello");
             node.compact();
 
-            assertThat(valueOf(guarded.start(guarded.options("b", allowed)), "greeting"))
+            assertThat(read(guarded.start(guarded.options("b", allowed)), "greeting"))
                     .contains("hello");
             assertThatThrownBy(() ->
                             guarded.start(guarded.options("c", allowed.withPrefix("/forbidden"))))
