@@ -37,6 +37,7 @@
     <module>api</module>
     <module>simulator</module>
     <module>config</module>
+    <module>console</module>
     <module>daemon</module>
     <module>chaos-tests</module>
     <module>benchmarks</module>
@@ -251,6 +252,11 @@
       <dependency>
         <groupId>dev.portolan</groupId>
         <artifactId>portolan-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.portolan</groupId>
+        <artifactId>portolan-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

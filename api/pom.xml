@@ -70,6 +70,10 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java-util</artifactId>
+    </dependency>
     <!-- google.rpc.Status, in which errors of gRPC have their details. -->
     <dependency>
       <groupId>com.google.api.grpc</groupId>

@@ -79,6 +79,11 @@
       <artifactId>portolan-config</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.portolan</groupId>
+      <artifactId>portolan-console</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- The cluster that the name server's plugin kubernetes has names of. -->
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-client</artifactId>
@@ -144,6 +149,10 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>

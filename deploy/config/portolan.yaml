@@ -30,6 +30,8 @@ api:
   tokens: []                        # static bearer tokens: {tokenFile, user, groups}
 grpc:
   listen: 0.0.0.0:8444
+console:
+  listen: 0.0.0.0:8445              # the web console, or off
 fairness:                           # each user's share of this node; see docs/reference/limits.md
   cpuPercent: 3                     # average CPU use, as a percentage of all cores
   cpuBurst: 10s                     # CPU time that a user can save up

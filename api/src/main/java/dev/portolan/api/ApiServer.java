@@ -51,9 +51,11 @@ public final class ApiServer implements AutoCloseable {
     private static final int MAX_HEADER_BYTES = 64 * 1024;
 
     private final HttpsListener listener;
+    private final KubernetesApi api;
 
-    private ApiServer(HttpsListener listener) {
+    private ApiServer(HttpsListener listener, KubernetesApi api) {
         this.listener = listener;
+        this.api = api;
     }
 
     /**
@@ -93,7 +95,7 @@ public final class ApiServer implements AutoCloseable {
                 new ApiHttpHandler(
                         vertx,
                         options.name(),
-                        api,
+                        api::handle,
                         options.endpoint().security().authenticator(),
                         audit,
                         options.endpoint().flowControl(),
@@ -106,7 +108,7 @@ public final class ApiServer implements AutoCloseable {
                         request -> route(request, mounts, httpHandler, audit),
                         httpHandler::close);
         LOG.info("event=api_started cluster={} url={}", options.name(), listener.url());
-        return new ApiServer(listener);
+        return new ApiServer(listener, api);
     }
 
     private static void route(
@@ -152,6 +154,11 @@ public final class ApiServer implements AutoCloseable {
         } else {
             connection.abort();
         }
+    }
+
+    /** Returns the request handling behind this server, so that another port can share it. */
+    public ApiHttpHandler.Router router() {
+        return api::handle;
     }
 
     /** Returns the bound port. */

@@ -67,8 +67,12 @@ public record ApiServerOptions(
 
     /** Returns a copy that also routes paths starting with {@code prefix} to the handler. */
     public ApiServerOptions withRoute(String prefix, NonResourceRoute.Handler handler) {
+        return withRoutes(List.of(new NonResourceRoute(prefix, false, handler)));
+    }
+
+    public ApiServerOptions withRoutes(List<NonResourceRoute> added) {
         List<NonResourceRoute> newRoutes = new ArrayList<>(routes);
-        newRoutes.add(new NonResourceRoute(prefix, handler));
+        newRoutes.addAll(added);
         return new ApiServerOptions(
                 name, endpoint, kubernetesVersion, collectsGarbage, admissions, newRoutes);
     }

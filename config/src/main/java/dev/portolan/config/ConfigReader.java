@@ -52,12 +52,14 @@ public final class ConfigReader {
 
     private PortolanConfig config() {
         PortolanConfig.Node node = node();
+        PortolanConfig.Api api = api(node.dataDir());
         return new PortolanConfig(
                 node,
                 control(node.name()),
                 storage(),
-                api(node.dataDir()),
+                api,
                 grpc(),
+                console(api.listen()),
                 fairness(),
                 new SecurityConfigReader(settings).read(),
                 dns(),
@@ -220,6 +222,16 @@ public final class ConfigReader {
 
     private PortolanConfig.Grpc grpc() {
         return new PortolanConfig.Grpc(settings.hostPort("grpc.listen", "0.0.0.0:8444"));
+    }
+
+    /** Nodes that share a host move their API ports, and would collide on the console's default. */
+    private PortolanConfig.Console console(HostPort api) {
+        return new PortolanConfig.Console(
+                settings.hostPortOrOff(
+                        "console.listen",
+                        api.port() == 8443
+                                ? Optional.of(new HostPort(api.host(), 8445))
+                                : Optional.empty()));
     }
 
     private PortolanConfig.Dns dns() {

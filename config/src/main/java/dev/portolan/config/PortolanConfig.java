@@ -20,6 +20,7 @@ public record PortolanConfig(
         Storage storage,
         Api api,
         Grpc grpc,
+        Console console,
         Fairness fairness,
         SecurityConfig security,
         Dns dns,
@@ -208,6 +209,14 @@ public record PortolanConfig(
      * @param listen the listen address of the gRPC API
      */
     public record Grpc(HostPort listen) {}
+
+    /**
+     * The web console's settings.
+     *
+     * @param listen the listen address of the web console, or {@code off}. By default it is port
+     *     8445 on the host of {@code api.listen} if the API uses port 8443, and off otherwise
+     */
+    public record Console(Optional<HostPort> listen) {}
 
     /**
      * The DNS server's settings.

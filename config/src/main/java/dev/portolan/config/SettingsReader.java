@@ -54,6 +54,13 @@ final class SettingsReader {
         return read(key, HostPort.parse(defaultValue), HostPort::parse);
     }
 
+    Optional<HostPort> hostPortOrOff(String key, Optional<HostPort> defaultValue) {
+        return read(
+                key,
+                defaultValue,
+                text -> text.equals("off") ? Optional.empty() : Optional.of(HostPort.parse(text)));
+    }
+
     Path path(String key, String defaultValue) {
         return read(key, Path.of(defaultValue), Path::of);
     }

@@ -16,6 +16,18 @@ import java.util.Optional;
 
 class ConfigReaderTest {
     @Test
+    void theConsoleIsOnByDefaultOnlyBesideTheDefaultApiPort() {
+        assertThat(readValid("api: {listen: '10.0.0.1:8443'}").console().listen())
+                .contains(new HostPort("10.0.0.1", 8445));
+        assertThat(readValid("api: {listen: '10.0.0.1:9443'}").console().listen()).isEmpty();
+        assertThat(readValid("console: {listen: off}").console().listen()).isEmpty();
+        assertThat(readProblems("console: {listen: yes}"))
+                .singleElement()
+                .asString()
+                .contains("console.listen");
+    }
+
+    @Test
     void anEmptyFileGivesTheDefaults() {
         PortolanConfig config = readValid("");
 

@@ -4,6 +4,7 @@ import dev.portolan.daemon.command.AgentCommand;
 import dev.portolan.daemon.command.BackupCommand;
 import dev.portolan.daemon.command.CompletionCommand;
 import dev.portolan.daemon.command.ConfigCommand;
+import dev.portolan.daemon.command.ConsoleCommand;
 import dev.portolan.daemon.command.DaemonCommand;
 import dev.portolan.daemon.command.DemoCommand;
 import dev.portolan.daemon.command.DnsCommand;
@@ -58,6 +59,7 @@ public final class Portolan {
                     JoinTokenCommand.class,
                     UnjoinCommand.class,
                     StatusCommand.class,
+                    ConsoleCommand.class,
                     DoctorCommand.class,
                     AgentCommand.class,
                     VolumeAgentCommand.class,

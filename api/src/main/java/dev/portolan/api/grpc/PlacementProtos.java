@@ -3,6 +3,7 @@ package dev.portolan.api.grpc;
 import dev.portolan.api.grpc.v1.ClusterScore;
 import dev.portolan.api.grpc.v1.ClusterShare;
 import dev.portolan.api.grpc.v1.ClusterVerdict;
+import dev.portolan.api.grpc.v1.ExplainResponse;
 import dev.portolan.api.grpc.v1.PastDecision;
 import dev.portolan.api.grpc.v1.PlacementDecision;
 import dev.portolan.api.grpc.v1.ProposedMove;
@@ -65,6 +66,18 @@ final class PlacementProtos {
         } catch (IllegalArgumentException e) {
             throw new RpcException(RpcException.Reason.INVALID, String.valueOf(e.getMessage()));
         }
+    }
+
+    static ExplainResponse toExplainResponse(PlacementOperations.Explanation explanation) {
+        Placement placement = explanation.placement();
+        return ExplainResponse.newBuilder()
+                .setDecision(toDecision(placement))
+                .setExpired(explanation.expired())
+                .addAllHistory(
+                        placement.status().history().stream()
+                                .map(PlacementProtos::toPastDecision)
+                                .toList())
+                .build();
     }
 
     static PlacementDecision toDecision(Placement placement) {

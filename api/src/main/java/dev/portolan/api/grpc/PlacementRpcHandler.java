@@ -13,7 +13,6 @@ import dev.portolan.api.grpc.v1.PlacementServiceGrpcService;
 import dev.portolan.api.grpc.v1.WatchPlacementsRequest;
 import dev.portolan.api.grpc.v1.WatchPlacementsResponse;
 import dev.portolan.api.security.UserIdentity;
-import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Revision;
@@ -118,22 +117,12 @@ final class PlacementRpcHandler implements Service {
     }
 
     private ExplainResponse explain(ExplainRequest request, UserIdentity identity) {
-        PlacementOperations.Explanation explanation =
+        return PlacementProtos.toExplainResponse(
                 operations.explain(
                         PlacementProtos.convertReference(request.getWorkload()),
                         Optional.of(new Revision(request.getRevision()))
                                 .filter(revision -> revision.isAfter(Revision.ZERO)),
-                        identity);
-        Placement placement = explanation.placement();
-        ExplainResponse.Builder response =
-                ExplainResponse.newBuilder()
-                        .setDecision(PlacementProtos.toDecision(placement))
-                        .setExpired(explanation.expired());
-        placement
-                .status()
-                .history()
-                .forEach(past -> response.addHistory(PlacementProtos.toPastDecision(past)));
-        return response.build();
+                        identity));
     }
 
     private DrainResponse drain(DrainRequest request, UserIdentity identity) {

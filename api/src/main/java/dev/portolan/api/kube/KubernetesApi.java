@@ -121,10 +121,12 @@ public final class KubernetesApi {
         }
         for (NonResourceRoute route : routes) {
             if (path.startsWith(route.prefix())) {
-                rbacAuthorizer.require(
-                        request.caller(),
-                        new AccessRequest.NonResource(
-                                request.method().toLowerCase(Locale.ROOT), path));
+                if (!route.handlerAuthorizes()) {
+                    rbacAuthorizer.require(
+                            request.caller(),
+                            new AccessRequest.NonResource(
+                                    request.method().toLowerCase(Locale.ROOT), path));
+                }
                 return route.handler().handle(request);
             }
         }

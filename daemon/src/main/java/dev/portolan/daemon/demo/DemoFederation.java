@@ -4,6 +4,7 @@ import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ConditionPoller;
+import dev.portolan.daemon.client.ConsoleRelay;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.client.PlacementClient;
@@ -32,6 +33,7 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -309,6 +311,17 @@ public final class DemoFederation implements AutoCloseable {
     /** Returns a client of the first node's gRPC placement API. */
     PlacementClient placementClient() {
         return placementClient;
+    }
+
+    /** Starts a relay to the first node's web console, which closes with the demo. */
+    ConsoleRelay openConsole() throws InterruptedException {
+        return lifecycle.add(
+                "console relay",
+                ConsoleRelay.start(
+                        UserKubeconfig.find(files.kubeconfig().toString(), Map.of()),
+                        nodes.getFirst().console().orElseThrow().port(),
+                        0,
+                        clock));
     }
 
     /** Returns the address of the first node's DNS server. */

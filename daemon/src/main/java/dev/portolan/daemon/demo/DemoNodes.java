@@ -58,7 +58,7 @@ final class DemoNodes {
      *
      * @param serverNames additional addresses for the API server's certificate
      * @param nearestMember the member nearest to the control cluster
-     * @param wellKnownPorts true if the first node listens on 8443, 8444 and 1053 instead of
+     * @param wellKnownPorts true if the first node listens on 8443 to 8445 and 1053 instead of
      *     ephemeral ports
      */
     DemoNodes(
@@ -181,6 +181,7 @@ final class DemoNodes {
                 new PortolanConfig.Api(
                         loopback(wellKnown ? 8443 : 0), files.pki(), serverNames, List.of()),
                 new PortolanConfig.Grpc(loopback(wellKnown ? 8444 : 0)),
+                new PortolanConfig.Console(Optional.of(loopback(wellKnown ? 8445 : 0))),
                 PortolanConfig.Fairness.DEFAULT,
                 SecurityConfig.DEFAULTS,
                 new PortolanConfig.Dns(

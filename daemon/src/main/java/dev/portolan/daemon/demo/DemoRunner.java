@@ -1,6 +1,7 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ConsoleRelay;
 import dev.portolan.daemon.report.DecisionDetails;
 import dev.portolan.daemon.report.ExplainReport;
 import dev.portolan.daemon.report.VerdictTable;
@@ -59,7 +60,13 @@ public final class DemoRunner {
                 return demo.runStory(REACTION_TIMEOUT);
             }
             printSuggestions(demo, narrator);
-            readFaultCommands(new FaultConsole(demo.fleet()), narrator);
+            Runnable printLink = consoleLinkPrinter(demo, narrator);
+            printLink.run();
+            narrator.printStep(
+                    "ready; logging to "
+                            + demo.files().log()
+                            + "; Ctrl-C ends the demo and deletes its files");
+            readFaultCommands(new FaultConsole(demo.fleet()), printLink, narrator);
             return true;
         } catch (IOException | IllegalStateException | UncheckedIOException e) {
             Optional<ClientException> bindFailure = BindFailures.explain(e);
@@ -71,12 +78,15 @@ public final class DemoRunner {
     }
 
     /** Executes commands from standard input. At the end of the input, blocks until interrupted. */
-    private static void readFaultCommands(FaultConsole console, DemoNarrator narrator)
+    private static void readFaultCommands(
+            FaultConsole console, Runnable onEmptyLine, DemoNarrator narrator)
             throws IOException, InterruptedException {
         BufferedReader in =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
-            if (!line.isBlank()) {
+            if (line.isBlank()) {
+                onEmptyLine.run();
+            } else {
                 narrator.printStep(console.execute(line));
             }
         }
@@ -148,9 +158,17 @@ public final class DemoRunner {
                                 dnsPort));
         narrator.printHeading("Type a command here to inject a fault");
         narrator.printDetail(FaultConsole.USAGE);
-        narrator.printStep(
-                "ready; logging to "
-                        + demo.files().log()
-                        + "; Ctrl-C ends the demo and deletes its files");
+    }
+
+    /** The demo is useful without the web console, so a build that lacks it only says so. */
+    private static Runnable consoleLinkPrinter(DemoFederation demo, DemoNarrator narrator)
+            throws InterruptedException {
+        narrator.printHeading("Watch it in the web console");
+        try {
+            ConsoleRelay relay = demo.openConsole();
+            return () -> narrator.printDetail(relay.newLink() + "\n" + ConsoleRelay.linkHint());
+        } catch (ClientException e) {
+            return () -> narrator.printDetail("not available: " + e.getMessage());
+        }
     }
 }

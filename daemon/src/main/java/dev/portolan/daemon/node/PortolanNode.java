@@ -4,10 +4,12 @@ import dev.portolan.api.ApiServer;
 import dev.portolan.api.ApiServerOptions;
 import dev.portolan.api.ProtocolMount;
 import dev.portolan.api.admission.AdmissionCheck;
+import dev.portolan.api.console.ConsoleServer;
 import dev.portolan.api.flow.FlowControl;
 import dev.portolan.api.flow.UserLimits;
 import dev.portolan.api.grpc.GrpcApiServer;
 import dev.portolan.api.grpc.GrpcPluginClient;
+import dev.portolan.api.grpc.PlacementJsonRoutes;
 import dev.portolan.api.grpc.StoreBackedPlacementOperations;
 import dev.portolan.api.kube.protocol.ApiResponse;
 import dev.portolan.api.kube.verb.VerbDispatcher;
@@ -52,6 +54,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -72,6 +75,7 @@ public final class PortolanNode implements AutoCloseable {
     private final ControlNode control;
     private final ApiServer api;
     private final GrpcApiServer grpc;
+    private final Optional<ConsoleServer> console;
     private final DnsServer dns;
     private final LeaderLoops loops;
 
@@ -81,6 +85,7 @@ public final class PortolanNode implements AutoCloseable {
             ControlNode control,
             ApiServer api,
             GrpcApiServer grpc,
+            Optional<ConsoleServer> console,
             DnsServer dns,
             LeaderLoops loops) {
         this.lifecycle = lifecycle;
@@ -88,6 +93,7 @@ public final class PortolanNode implements AutoCloseable {
         this.control = control;
         this.api = api;
         this.grpc = grpc;
+        this.console = console;
         this.dns = dns;
         this.loops = loops;
     }
@@ -191,6 +197,17 @@ public final class PortolanNode implements AutoCloseable {
                 new FlowControl(
                         UserLimits.of(
                                 fairness.cpuPercent(), fairness.cpuBurst(), fairness.watches()));
+        var placements =
+                new StoreBackedPlacementOperations(
+                        store,
+                        placementDriver,
+                        new DecisionReplayer(Scheduler.standard(), control::state),
+                        new SimulatedWhatIf(Scheduler.standard(), control::state, clock),
+                        moves,
+                        new VerbDispatcher(
+                                clientStore, admissions, false, clock, environment.random()),
+                        kinds,
+                        clock);
         ApiServerOptions options =
                 ApiServerOptions.of(
                                 "portolan",
@@ -204,6 +221,13 @@ public final class PortolanNode implements AutoCloseable {
                                                         security))
                                         .withFlowControl(flowControl))
                         .withAdmissions(admissions)
+                        .withRoutes(PlacementJsonRoutes.of(placements))
+                        .withRoutes(
+                                List.of(
+                                        DnsLookupRoute.of(
+                                                dns,
+                                                store,
+                                                config.dns().near().map(ClusterName::new))))
                         .withRoute("/metrics", request -> ApiResponse.text(200, registry.scrape()));
         var agents =
                 new AgentEndpoint(
@@ -234,28 +258,26 @@ public final class PortolanNode implements AutoCloseable {
                                                         security))
                                         .withFlowControl(flowControl),
                                 store,
-                                new StoreBackedPlacementOperations(
-                                        store,
-                                        placementDriver,
-                                        new DecisionReplayer(Scheduler.standard(), control::state),
-                                        new SimulatedWhatIf(
-                                                Scheduler.standard(), control::state, clock),
-                                        moves,
-                                        new VerbDispatcher(
-                                                clientStore,
-                                                admissions,
-                                                false,
-                                                clock,
-                                                environment.random()),
-                                        kinds,
-                                        clock),
+                                placements,
                                 control.cluster(),
                                 control.backupSource(),
                                 () -> isReady(control)));
+        Optional<ConsoleServer> console =
+                config.console()
+                        .listen()
+                        .map(listen ->
+                                lifecycle.add(
+                                        "console",
+                                        ConsoleServer.start(
+                                                environment.vertx(),
+                                                SecurityWiring.endpoint(
+                                                                listen, config, authority, security)
+                                                        .withFlowControl(flowControl),
+                                                api.router())));
         if (!hasStoredState) {
             loops.awaitStarted();
         }
-        return new PortolanNode(lifecycle, authority, control, api, grpc, dns, loops);
+        return new PortolanNode(lifecycle, authority, control, api, grpc, console, dns, loops);
     }
 
     /**
@@ -276,6 +298,11 @@ public final class PortolanNode implements AutoCloseable {
 
     public GrpcApiServer grpc() {
         return grpc;
+    }
+
+    /** Returns the web console's server, unless {@code console.listen} is off. */
+    public Optional<ConsoleServer> console() {
+        return console;
     }
 
     public DnsServer dns() {

@@ -106,7 +106,8 @@ class MarkdownLinksTest {
                 String name = entry.getFileName().toString();
                 if (name.endsWith(".md")) {
                     pages.add(entry);
-                } else if (Files.isDirectory(entry) && !name.matches("\\..*|target(-.*)?")) {
+                } else if (Files.isDirectory(entry)
+                        && !name.matches("\\..*|target(-.*)?|node_modules")) {
                     pages.addAll(pages(entry));
                 }
             }

@@ -34,19 +34,25 @@ import java.util.function.Function;
 
 /**
  * The HTTP entry point of the Kubernetes API. It authenticates each request on the event loop,
- * applies flow control, and runs {@link KubernetesApi} on a virtual thread.
+ * applies flow control, and runs a {@link Router} on a virtual thread.
  */
 public final class ApiHttpHandler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiHttpHandler.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Vertx vertx;
-    private final KubernetesApi api;
+    private final Router api;
     private final RequestAuthenticator authenticator;
     private final AuditLog auditLog;
     private final FlowControl flowControl;
     private final RequestTracer tracer;
     private final ExecutorService executor;
+
+    /** The responder to authenticated requests, such as {@link KubernetesApi}. It may block. */
+    @FunctionalInterface
+    public interface Router {
+        ApiResponse handle(ApiRequest request, Optional<UserIdentity> impersonated);
+    }
 
     /**
      * Creates the handler.
@@ -56,7 +62,7 @@ public final class ApiHttpHandler implements AutoCloseable {
     public ApiHttpHandler(
             Vertx vertx,
             String name,
-            KubernetesApi api,
+            Router api,
             RequestAuthenticator authenticator,
             AuditLog auditLog,
             FlowControl flowControl,

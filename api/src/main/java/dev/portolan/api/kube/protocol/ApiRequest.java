@@ -41,6 +41,17 @@ public record ApiRequest(
     }
 
     /**
+     * Returns the first value of a query parameter.
+     *
+     * @throws ApiException 400 if it is absent or empty
+     */
+    public String requiredParameter(String name) {
+        return parameter(name)
+                .orElseThrow(
+                        () -> ApiErrors.badRequest(path + " needs the query parameter " + name));
+    }
+
+    /**
      * Returns true if a boolean query parameter is set, as in {@code ?watch=true}, {@code ?watch=1}
      * or {@code ?watch}.
      */

@@ -1,0 +1,186 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { apply, open, row, screenshot, settings, show, startConsole, text } from "./fixture.js";
+
+const FRONTEND = "frontend.boutique.svc.clusterset.local";
+const MARKUP = `<img src=x onerror="document.title='hacked'"><script>alert(1)</script>`;
+
+const [admin, tenant] = [startConsole("admin"), startConsole("tenant")];
+const firstLink = await admin.link();
+const page = await open(firstLink);
+
+test("a link signs in one browser, and leaves no secret in the address bar", async () => {
+  await page.locator(".user", { hasText: "demo" }).waitFor();
+  assert.doesNotMatch(page.url(), /code/);
+  const second = await open(firstLink);
+  await text(second, "You need a new link");
+  await screenshot(second, "used-link");
+  await second.goto(await admin.link());
+  await row(second, "Members", "gcp-tokyo");
+  await second.close();
+});
+
+test("members are on the map, with health, free capacity and latency", async () => {
+  await row(page, "Members", "gcp-london", "Ready", "europe-west2", /\d GiB/, /\d ms/);
+  await page
+    .locator(".map .latency", { hasText: /^[\d.]+ ms$/ })
+    .first()
+    .waitFor();
+  const x = async (name) => (await page.getByRole("button", { name }).boundingBox()).x;
+  const westToEast = await Promise.all(["oregon", "virginia", "london", "frankfurt", "tokyo"].map(x));
+  assert.deepEqual(
+    westToEast.toSorted((a, b) => a - b),
+    westToEast,
+  );
+  await screenshot(page, "members");
+});
+
+test("a click on a member shows what its loss would do", async () => {
+  await page.getByRole("button", { name: "aws-frankfurt" }).click();
+  await text(page, /[1-9]\d* replicas? would start elsewhere/);
+  await row(page, "Changes", "frontend", /(gcp|azure|aws)-\w+ \d/);
+  await row(page, "Round trips", "gcp-tokyo", /\d ms/);
+  await screenshot(page, "what-if");
+});
+
+test("a placement has scores as bars, a runner-up and the reasons for refusals", async () => {
+  await page.getByRole("link", { name: "Workloads" }).click();
+  await (await row(page, "Workloads", "frontend")).click();
+  await page.getByRole("heading", { name: "deployment/frontend" }).waitFor();
+  const total = (await row(page, "Scores", "Runner-up")).locator(".total .bar");
+  const [width, value] = await total.evaluate((bar) => [bar.querySelector(".track span").style.width, bar.textContent]);
+  assert.equal(Math.round(parseFloat(width)), Number(value));
+  await screenshot(page, "scores");
+  await (await row(page, "Workloads", "checkout")).click();
+  await row(page, "Refusals", "gcp-tokyo", "affinity", "area");
+  await screenshot(page, "refusals");
+});
+
+test("protected volumes show their lag against the RPO", async () => {
+  await page.getByRole("link", { name: "Volumes" }).click();
+  await row(page, "Copies", /\d+ s of 5 s/);
+  await row(page, "Events", "PrimaryMoved");
+  await screenshot(page, "volumes");
+});
+
+test("the DNS answer depends on the place", async () => {
+  await page.getByRole("link", { name: "DNS" }).click();
+  await row(page, "Answer");
+  await page.getByLabel("Name", { exact: true }).fill(FRONTEND);
+  await page.getByLabel("Seen from").fill("192.0.2.7");
+  await page.keyboard.press("Enter");
+  await text(page, "A client at 192.0.2.7, outside all members");
+  await page.getByRole("button", { name: "gcp-tokyo" }).click();
+  await text(page, "in gcp-tokyo, gets NOERROR");
+  await row(page, "Exporting members", "aws-frankfurt", /In the answer/, /\d ms away/);
+  await screenshot(page, "dns");
+  await show(page, "dns?name=missing.boutique.svc.clusterset.local");
+  await text(page, "NXDOMAIN");
+});
+
+test("the keyboard reaches views, filters, rows and markers", async () => {
+  await page.evaluate(() => document.activeElement.blur());
+  await page.keyboard.press("1");
+  await row(page, "Members", "gcp-tokyo");
+  await page.keyboard.press("/");
+  await page.keyboard.type("gcp");
+  await text(page, /^2 members$/);
+  const focused = () => page.locator(".row-link:focus").textContent();
+  await page.keyboard.press("Tab");
+  const first = await focused();
+  await page.keyboard.press("ArrowDown");
+  const second = await focused();
+  assert.notEqual(second, first);
+  await page.keyboard.press("Enter");
+  await page.getByRole("heading", { name: second }).waitFor();
+  await page.keyboard.press("Escape");
+  await page.getByRole("heading", { name: "Federation" }).waitFor();
+  for (const key of ["/", "Shift+Tab", "Enter"]) await page.keyboard.press(key);
+  await page.getByRole("heading", { name: "gcp-tokyo" }).waitFor();
+});
+
+test("a new event appears without a reload, and its markup is text", async () => {
+  await page.getByRole("link", { name: "Events" }).click();
+  await row(page, "Events");
+  await screenshot(page, "events");
+  await page.getByLabel("Warnings only").check();
+  await page.getByLabel("Filter events").fill("onerror");
+  apply({
+    apiVersion: "v1",
+    kind: "Event",
+    metadata: { name: "markup", namespace: "boutique" },
+    involvedObject: { kind: "Pod", namespace: "boutique", name: "<b>name</b>" },
+    type: "Warning",
+    reason: "<i>Reason</i>",
+    message: MARKUP,
+  });
+  const event = await row(page, "Events", MARKUP, "pod/<b>name</b>", "<i>Reason</i>");
+  assert.equal(await event.locator("img, script, b, i").count(), 0);
+  assert.equal(await page.title(), "Events · Portolan");
+});
+
+test("the theme follows the system until it is switched", async () => {
+  const isDark = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor !== "rgb(255, 255, 255)");
+  assert.equal(await isDark(), false);
+  await page.emulateMedia({ colorScheme: "dark" });
+  assert.equal(await isDark(), true);
+  await page.getByRole("button", { name: "light and dark" }).click();
+  await page.reload();
+  await row(page, "Events");
+  assert.equal(await isDark(), false);
+});
+
+test("a viewer of one namespace gets that namespace, and nothing else", async () => {
+  const viewer = await open(await tenant.link());
+  assert.equal(await viewer.locator(".user").textContent(), "<b>tina</b>");
+  await text(viewer, "need the permission to list memberclusters");
+  await (await row(viewer, "Members", "aws-frankfurt")).click();
+  await row(viewer, "Replicas", "frontend");
+  assert.equal(await viewer.locator(".map").count(), 0);
+  await screenshot(viewer, "tenant");
+  await viewer.getByRole("link", { name: "Workloads" }).click();
+  await (await row(viewer, "Workloads", "checkout")).click();
+  await row(viewer, "Refusals", "gcp-tokyo");
+  await viewer.getByRole("link", { name: "Volumes" }).click();
+  await row(viewer, "Copies", /s of 5 s/);
+  await viewer.getByRole("link", { name: "DNS" }).click();
+  await text(viewer, "NOERROR");
+  await viewer.getByRole("link", { name: "Events" }).click();
+  await row(viewer, "Events");
+  await viewer.getByLabel("Namespace").fill("default");
+  await viewer.keyboard.press("Enter");
+  await text(viewer, 'cannot list resource "events" in API group "" in the namespace "default"');
+  await viewer.close();
+});
+
+test("the daemon's own port takes a bearer token, and its policy blocks other hosts and markup", async () => {
+  const direct = await open(`https://127.0.0.1:${settings.consolePort}/`, { watched: false });
+  await screenshot(direct, "sign-in");
+  await direct.getByLabel("Token").fill("wrong");
+  await direct.keyboard.press("Enter");
+  await text(direct, "The token is not accepted");
+  await direct.getByLabel("Token").fill(/token: (\S+)/.exec(readFileSync(settings.kubeconfigs.admin, "utf8"))[1]);
+  await direct.keyboard.press("Enter");
+  await row(direct, "Members", "gcp-tokyo");
+
+  const blockedBy = await direct.evaluate(() => {
+    const violation = new Promise((resolve) => addEventListener("securitypolicyviolation", resolve));
+    return fetch("https://example.org/").catch(async () => (await violation).effectiveDirective);
+  });
+  assert.equal(blockedBy, "connect-src");
+  await assert.rejects(
+    direct.evaluate(() => (document.body.innerHTML = "<b>x</b>")),
+    /TrustedHTML/,
+  );
+
+  await direct.getByRole("button", { name: "Sign out" }).click();
+  await direct.getByLabel("Token").waitFor();
+  await direct.close();
+});
+
+test("the page says so when it is no longer live", async () => {
+  admin.stop();
+  await text(page, "the data shown may be out of date");
+  await row(page, "Events");
+});
